@@ -22,7 +22,8 @@ constexpr const char* kAppliedIndex = "X-ClusterKit-Index";
 std::string describeOutage(const http::ClientAnswer& response) {
   if (response.status == 429) return "the node limits the requests of this machine";
   const auto refusal = response.status == 503 ? http::parseErrorResponse(response) : std::nullopt;
-  if (refusal && refusal->code == "wrong_cluster") return refusal->message;
+  if (refusal && (refusal->code == "wrong_cluster" || refusal->code == "unauthorized"))
+    return refusal->message;
   return response.status >= 502 && response.status <= 504 ? "the node is not ready" : "";
 }
 

@@ -49,9 +49,10 @@ std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const 
 }
 
 // The signal is sent before the message, because writing to standard error may block.
-int endWithoutLock(ChildProcess& command, const LockRequest& request) {
+int endWithoutLock(ChildProcess& command, const Lock& held, const LockRequest& request) {
   command.signal(SIGTERM);
   say("the lock '" + request.key + "' is lost; the command has to end");
+  if (const auto error = held.lastError()) say(std::string("it was not renewed: ") + error->what());
   return *command.wait(MonotonicTime::max());
 }
 
@@ -85,7 +86,7 @@ void lock(const Session& session, const Arguments& arguments) {
   ChildProcess command(arguments.values("--"), "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),
                        lastMoment(held, request));
   const auto code = waitWhileHeld(command, held, request, lost.get());
-  if (!code) throw CommandFailed(std::max(1, endWithoutLock(command, request)), "");
+  if (!code) throw CommandFailed(std::max(1, endWithoutLock(command, held, request)), "");
   const bool kept = releaseAfterCommand(held, request);
   command.shareInterrupt(*code);
   if (kept) throw CommandFailed(*code, "");

@@ -24,7 +24,8 @@ type Config struct {
 	Timeout time.Duration
 
 	// Token authenticates the client. Alternatively, TokenFile names a file with the token, which is read for
-	// each request.
+	// each request. Calls, streams, locks and workers continue when the file gets a new token. If the nodes
+	// revoke the file's token, they fail with [ErrUnauthorized] after waiting 5 s for a new one.
 	Token, TokenFile string
 	// Authorities names a PEM file with the CAs that may sign the nodes' certificates. The default is the
 	// system's CAs.
@@ -110,7 +111,10 @@ const (
 )
 
 // access is what a client shows to the nodes, and what it wants to see of them.
-type access struct{ config Config }
+type access struct {
+	config Config
+	file   *tokenFile // It is nil unless the token may change.
+}
 
 // newAccess reads every file once, so that a useless one is refused at the start.
 func newAccess(config Config) (access, error) {
@@ -134,16 +138,12 @@ func newAccess(config Config) (access, error) {
 		return access{}, err
 	}
 	config.TLS = config.TLS.Clone()
-	_, err = access{config}.tlsConfig()
-	return access{config}, err
-}
-
-// token is empty for a client that has none.
-func (a access) token() (string, error) {
-	if a.config.TokenFile == "" {
-		return a.config.Token, nil
+	made := access{config: config}
+	if config.TokenFile != "" {
+		made.file = &tokenFile{name: config.TokenFile, gap: renewalGap}
 	}
-	return readToken(a.config.TokenFile)
+	_, err = made.tlsConfig()
+	return made, err
 }
 
 // tlsConfig returns a new configuration, with the files as they are now.

@@ -32,6 +32,7 @@ type request struct {
 	json   any               // is sent in place of body
 	header map[string]string // an empty value is not sent
 	run    string            // It names the registration that sends the request.
+	token  string            // The connections set it.
 	into   any               // gets the JSON of a response that has a body
 
 	atLeast uint64        // the node must have applied the log so far
@@ -117,6 +118,15 @@ func newConnections(access access) *connections {
 
 // exchange returns any response. Without one, reached says whether the node may have got the request.
 func (c *connections) exchange(ctx context.Context, base string, r request) (_ *response, reached bool, _ error) {
+	send := func(r request) (*response, bool, error) { return c.roundTrip(ctx, base, r) }
+	if c.access.file != nil {
+		return c.access.file.exchange(ctx, r, send)
+	}
+	r.token = c.access.config.Token
+	return send(r)
+}
+
+func (c *connections) roundTrip(ctx context.Context, base string, r request) (_ *response, reached bool, _ error) {
 	var connected atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
 	out, err := c.prepare(httptrace.WithClientTrace(ctx, trace), base, r)
@@ -139,13 +149,10 @@ func (c *connections) exchange(ctx context.Context, base string, r request) (_ *
 }
 
 func (c *connections) prepare(ctx context.Context, base string, r request) (*http.Request, error) {
-	token, err := c.access.token()
-	if err != nil {
-		return nil, err
-	}
 	// The transport may still read the body after the call has returned, and the caller may then change it.
 	body := append([]byte(nil), r.body...)
 	if r.json != nil {
+		var err error
 		if body, err = json.Marshal(r.json); err != nil {
 			return nil, err
 		}
@@ -167,8 +174,8 @@ func (c *connections) prepare(ctx context.Context, base string, r request) (*htt
 	if len(body) > largeBody { // or a failed write would hide the response that refuses the body
 		out.Header.Set("Expect", "100-continue")
 	}
-	if token != "" {
-		out.Header.Set("Authorization", "Bearer "+token)
+	if r.token != "" {
+		out.Header.Set("Authorization", "Bearer "+r.token)
 	}
 	return out, nil
 }

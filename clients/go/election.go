@@ -173,8 +173,6 @@ type leaderSource struct {
 	position stamp // This is the position of the last read.
 }
 
-func (s *leaderSource) isUrgent() bool { return false }
-
 func (s *leaderSource) poll(ctx context.Context, c *calls, place int) ([]Leader, bool, *Error) {
 	advanced := s.mustRead
 	if !s.mustRead {

@@ -33,7 +33,7 @@ func (e Event) Decode(into any) error { return json.Unmarshal(e.JSON, into) }
 // runs until ctx ends. Events fails if its first request does, for example with [ErrInvalid] for an unknown
 // type. [Stream.Err] returns a later failure.
 func (c *Client) Events(ctx context.Context, types ...string) (*Stream[Event], error) {
-	stream, _, err := c.eventsFromNow(ctx, types, false)
+	stream, _, err := c.eventsFromNow(ctx, types)
 	return stream, err
 }
 
@@ -49,11 +49,11 @@ func (c *Client) EventsSince(ctx context.Context, seq uint64, types ...string) (
 }
 
 // eventsFromNow also returns the index of the log at which the stream begins.
-func (c *Client) eventsFromNow(ctx context.Context, types []string, urgent bool) (*Stream[Event], uint64, error) {
-	from := &eventSource{types: strings.Join(types, ","), urgent: urgent}
+func (c *Client) eventsFromNow(ctx context.Context, types []string) (*Stream[Event], uint64, error) {
+	from := &eventSource{types: strings.Join(types, ",")}
 	var page eventPage
 	target := withQuery("/v1/events", from.filter())
-	in, err := c.calls.send(ctx, request{method: http.MethodGet, target: target, into: &page, urgent: urgent})
+	in, err := c.calls.send(ctx, request{method: http.MethodGet, target: target, into: &page})
 	if err != nil {
 		return nil, 0, err
 	}
@@ -79,12 +79,9 @@ type eventPage struct {
 }
 
 type eventSource struct {
-	types  string
-	last   uint64 // This is the highest seq that a node has reported.
-	urgent bool
+	types string
+	last  uint64 // This is the highest seq that a node has reported.
 }
-
-func (s *eventSource) isUrgent() bool { return s.urgent }
 
 func (s *eventSource) filter() url.Values {
 	if s.types == "" {

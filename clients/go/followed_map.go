@@ -306,7 +306,7 @@ func (f *followedMap) poll(ctx context.Context, turn *rotation, known *clusterMa
 
 // pollOlderNode reads the map, and waits for an event. The stream begins first, so that no change is missed.
 func (f *followedMap) pollOlderNode(ctx context.Context) error {
-	events, start, err := f.client.eventsFromNow(ctx, ownersChange, false)
+	events, start, err := f.client.eventsFromNow(ctx, ownersChange)
 	if err != nil {
 		_ = f.refresh(ctx, 0) // A token may lack the permission for events. The caller logs that failure.
 		return err

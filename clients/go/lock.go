@@ -10,9 +10,11 @@ import (
 )
 
 const (
-	defaultLockTTL    = 15 * time.Second
-	lockIndexHeader   = "X-ClusterKit-Lock-Index"
-	lockSessionHeader = "X-ClusterKit-Lock-Session"
+	defaultLockTTL      = 15 * time.Second
+	lockIndexHeader     = "X-ClusterKit-Lock-Index"
+	lockSessionHeader   = "X-ClusterKit-Lock-Session"
+	untilUnlockedHeader = "X-ClusterKit-Until-Unlocked"
+	maxReleaseWait      = 5 * time.Second // A waiter tries again after this long, in case its node hangs.
 )
 
 // LockOptions are the settings of a [Lock] or an [Election]. The zero value is valid.
@@ -124,10 +126,9 @@ type lockTaker struct {
 	kind    sessionKind
 	value   []byte // An empty value keeps what the key has.
 
-	session  *session
-	mayHold  bool // An attempt may have acquired the lock.
-	releases *Stream[Event]
-	cluster  string // This is the cluster ID under which releases began.
+	session *session
+	mayHold bool   // An attempt may have acquired the lock.
+	cursor  string // With it, a node that ignores untilUnlockedHeader still waits for a change of the key.
 }
 
 // await tries until it has the lock, ctx ends, or the cluster refuses for a reason that waiting cannot fix.
@@ -208,38 +209,35 @@ func (t *lockTaker) sessionLost() *Error {
 
 // awaitRelease returns when another attempt makes sense. Its errors are those that waiting cannot fix.
 func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
-	if t.releases != nil && t.cluster != t.client.ClusterID() { // A restored cluster reuses event numbers.
-		t.releases.Close()
-		t.releases = nil
+	calls := t.client.calls
+	ctx, leave, ok := calls.lifetime.Enter(ctx)
+	if !ok {
+		return closedError(NotApplied)
 	}
-	if t.releases == nil { // before the next attempt, so that no release is missed
-		var err error
-		t.cluster = t.client.ClusterID()
-		if t.releases, _, err = t.client.eventsFromNow(ctx, []string{"session_change"}, true); details(err).passing {
-			return nil
-		}
-		return err
-	}
-	timeout := maxSilence // A cluster that was bootstrapped again has no event for the release.
+	defer leave()
 	if refusal.Code == ErrLockDelayed {
-		timeout = longer(refusal.retryAfter, firstPause)
+		sleep(ctx, longer(refusal.retryAfter, firstPause))
+		return nil
 	}
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
-	for {
-		select {
-		case <-timer.C:
-			return nil
-		case event, ok := <-t.releases.C:
-			if !ok {
-				return t.releases.Err()
-			}
-			var change struct{ Change, Key string }
-			if event.Type == Gap || event.Decode(&change) != nil || change.Change == "released" && change.Key == t.key {
-				return nil
-			}
-		}
+	wait, place := shorter(t.session.ttl, maxReleaseWait), calls.choose()
+	query := url.Values{"key": {t.key}, "wait": {durationText(wait)}}
+	if t.cursor != "" {
+		query.Set("cursor", t.cursor)
 	}
+	var page struct{ Cursor string }
+	poll := request{method: http.MethodGet, target: withQuery("/v1/watch", query), into: &page}
+	poll.header = map[string]string{untilUnlockedHeader: "true"}
+	_, failure := calls.ask(ctx, place, poll, wait+pollGrace)
+	switch {
+	case failure == nil:
+		t.cursor = page.Cursor
+	case !failure.passing:
+		return failure
+	case ctx.Err() == nil:
+		calls.moveOnFrom(place)
+		sleep(ctx, longer(failure.retryAfter, maxUrgentPause))
+	}
+	return nil
 }
 
 func (t *lockTaker) endSession() {
@@ -253,9 +251,6 @@ func (t *lockTaker) endSession() {
 
 // giveUp frees what no Lock has taken over.
 func (t *lockTaker) giveUp() {
-	if t.releases != nil {
-		t.releases.Close()
-	}
 	if t.session != nil {
 		t.endSession()
 	}

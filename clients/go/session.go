@@ -131,6 +131,9 @@ func (s *session) err() error {
 	if reason := s.reason.Load(); reason != nil {
 		return newError(ErrLockLost, NotApplied, "the lock is not held any more: %s", details(*reason).Message)
 	}
+	if refusal := s.client.calls.connections.access.file.problem(); refusal != nil {
+		return newError(ErrLockLost, NotApplied, "the lock was not renewed in time: %s", refusal.Message)
+	}
 	return newError(ErrLockLost, NotApplied, "the lock was not renewed in time")
 }
 

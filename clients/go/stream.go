@@ -55,8 +55,6 @@ type source[Item any] interface {
 	// poll waits at one node for maxPollWait at most. It reports whether the source has advanced, which is
 	// possible without items.
 	poll(ctx context.Context, c *calls, place int) (items []Item, advanced bool, failure *Error)
-	// isUrgent reports whether the pauses after failures must stay short.
-	isUrgent() bool
 }
 
 // newStream delivers first, and then what the source finds.
@@ -84,7 +82,6 @@ func newStream[Item any](caller context.Context, c *calls, first []Item, from so
 // run returns nil when ctx has ended.
 func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items []Item, from source[Item]) *Error {
 	turn := c.rotation()
-	turn.urgent = from.isUrgent()
 	for {
 		for _, item := range items {
 			select {

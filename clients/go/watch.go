@@ -108,8 +108,6 @@ func (w *watchSource) take(page watchPage) []Change {
 	return changes
 }
 
-func (w *watchSource) isUrgent() bool { return false }
-
 func (w *watchSource) poll(ctx context.Context, c *calls, place int) ([]Change, bool, *Error) {
 	var page watchPage
 	if _, failure := c.ask(ctx, place, w.request(maxPollWait, &page), maxPollWait+pollGrace); failure != nil {

@@ -7,9 +7,11 @@
 #include "base/json_body.hpp"
 #include "base/json_text.hpp"
 #include "base/units.hpp"
+#include "clients/cpp/client/attempts.hpp"
 #include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "clients/cpp/client/thread_without_signals.hpp"
+#include "http/client/token_file.hpp"
 #include "os/alarm.hpp"
 #include "os/random.hpp"
 
@@ -130,6 +132,15 @@ MonotonicTime KeptSession::expiresAt() const {
   return now + (renewedAt_ + options_.ttl - bootNow());
 }
 
+std::optional<ClientError> KeptSession::lastError() const {
+  const std::lock_guard guard(mutex_);
+  if (!isLost()) return std::nullopt;
+  if (renewalError_ || !access_ || access_->tokenFile.empty()) return renewalError_;
+  // The clock has ended the session while the renewal still waits for a new token.
+  const auto refusal = http::TokenFile::named(access_->tokenFile).refusal();
+  return refusal ? std::optional(Attempts(false).refused(*refusal)) : std::nullopt;
+}
+
 // The session is renewed after a third of its TTL.
 void KeptSession::keep() {
   std::unique_lock guard(mutex_);
@@ -170,7 +181,9 @@ bool KeptSession::renew(LogIndex lock, MonotonicTime until) {
                               .silence = std::max<Duration>(options_.ttl / 9, 100ms)};
     const http::ClientAnswer session = ask(*renewals_, request, until);
     return !lock || hasLock(session, lock);
-  } catch (const ClientError&) {
+  } catch (const ClientError& error) {
+    const std::lock_guard guard(mutex_);
+    renewalError_ = error;
     return false;
   }
 }

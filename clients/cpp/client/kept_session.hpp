@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -47,6 +48,8 @@ class KeptSession {
   bool lost() const;
   // Returns the time on the steady clock at which the TTL ends unless the session is renewed.
   MonotonicTime expiresAt() const;
+  // Returns why a lost session was not renewed, if that is known.
+  std::optional<ClientError> lastError() const;
 
  private:
   bool neverExpires() const { return options_.ttl == Duration(); }
@@ -75,6 +78,7 @@ class KeptSession {
   MonotonicTime renewedAt_{};
   LogIndex lock_;
   bool lost_ = false, ending_ = false;
+  std::optional<ClientError> renewalError_;
   std::thread renewer_, reporter_;
 };
 

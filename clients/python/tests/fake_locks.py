@@ -28,7 +28,7 @@ class Locks:
         with self._changed:
             if self.is_down:
                 return refusal(503, "no_leader")
-            if asked.path in ("/v1/events", "/v1/watch"):
+            if asked.path == "/v1/watch":
                 return self._poll(asked)
             return self._session(asked) if asked.path.startswith("/v1/sessions") else self._key(asked)
 
@@ -37,12 +37,13 @@ class Locks:
         self._changed.notify_all()
 
     def _poll(self, asked: Asked) -> Reply:
-        known = int(asked.query.get("since") or asked.query.get("cursor") or self._version)
+        known = int(asked.query.get("cursor") or self._version)
         wait = int(asked.query.get("wait", "0ms")[:-2]) / 1000
-        count = int(self._changed.wait_for(lambda: self._version > known, wait))
-        event = {"seq": self._version, "type": "session_change", "change": "released", "key": self._key_name}
-        events = {"events": [event] * count, "last_seq": self._version}
-        return Reply(events | {"changes": [{"change": "set"}] * count, "cursor": str(self._version)})
+        if "X-ClusterKit-Until-Unlocked" in asked.headers:
+            count = int(self._changed.wait_for(lambda: not self.holder, wait))
+        else:
+            count = int(self._changed.wait_for(lambda: self._version > known, wait))
+        return Reply({"changes": [{"change": "set"}] * count, "cursor": str(self._version)})
 
     def _session(self, asked: Asked) -> Reply:
         if asked.path == "/v1/sessions":

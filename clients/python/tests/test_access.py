@@ -53,10 +53,10 @@ class TokenTest(Story):
         self.assertEqual(self.tokens(node.asked), ["Bearer t"])
 
     def test_may_be_pasted_with_any_white_space(self) -> None:
-        self.assertEqual(Access(token="\u00a0t\u00a0\n").headers(), {"Authorization": "Bearer t"})
+        self.assertEqual(Access(token="\u00a0t\u00a0\n").token(), "t")
 
     def test_is_not_for_other_stores(self) -> None:
-        self.assertEqual(Access(token="ck.ann.secret").without_token().headers(), {})
+        self.assertEqual(Access(token="ck.ann.secret").without_token().token(), "")
 
     def test_never_appears_in_an_error(self) -> None:
         for wrong in ("ann secret", "ann\nsecret", "sécret"):

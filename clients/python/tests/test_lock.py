@@ -16,11 +16,10 @@ class Cluster:
         self.free, self.renewed, self.gone = Gate(), Gate(), False
 
     def __call__(self, asked: Asked) -> Reply:
-        if asked.path == "/v1/events":
-            if "since" in asked.query:
+        if asked.path == "/v1/watch":
+            if "cursor" in asked.query:
                 self.free.open()
-            event = {"seq": 8, "type": "session_change", "change": "released", "key": "job"}
-            return Reply({"events": [event] if self.free.is_open else [], "last_seq": 7, "oldest_seq": 1})
+            return Reply({"changes": [], "cursor": "7"})
         if "acquire" in asked.query and not self.free.is_open:
             return refusal(409, "locked")
         if asked.path.endswith("/renew"):
@@ -59,11 +58,12 @@ class LockTest(Story):
         with self.assertRaisesRegex(TypeError, "ttl '15s': expected a number of seconds"):
             self.client(self.node(Cluster()).address).lock("job", ttl="15s")
 
-    def test_waits_for_the_event_of_its_release(self) -> None:
+    def test_waits_with_a_watch_of_its_key(self) -> None:
         node = self.node(Cluster())
         lock = self.client(node.address).lock("job")
         self.assertTrue(lock.acquire(timeout=10))
         self.assertEqual([asked.path for asked in node.asked].count("/v1/kv/job"), 3)
+        self.assertEqual(node.asked[2].headers["X-ClusterKit-Until-Unlocked"], "true")
         lock.release()
 
     def test_is_given_up_when_others_keep_it(self) -> None:

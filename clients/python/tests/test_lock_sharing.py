@@ -88,7 +88,7 @@ class SharedLockTest(LockStory):
         rival.acquire()
         with ThreadPoolExecutor(1) as third:
             first = third.submit(self.lock.acquire, TIMEOUT)
-            self.eventually(lambda: "/v1/events" in self.fake.paths())
+            self.eventually(lambda: "/v1/watch" in self.fake.paths())
             self.assertFalse(self.lock.acquire(0))
             second = self.start_waiting(self.lock.acquire, TIMEOUT)
             rival.release()
@@ -190,7 +190,7 @@ class SharedLockTest(LockStory):
         rival = self.cluster.lock("job")
         rival.acquire()
         self.other.submit(self.lock.acquire)
-        self.eventually(lambda: "/v1/events" in self.fake.paths())
+        self.eventually(lambda: "/v1/watch" in self.fake.paths())
         with warnings.catch_warnings(action="ignore", category=DeprecationWarning):
             child = os.fork()
         if child == 0:

@@ -2,6 +2,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "api/values/routes.hpp"
 #include "api/values/value_json.hpp"
 #include "api/values/value_watch.hpp"
+#include "base/text.hpp"
 #include "cluster/quota/watch_mark.hpp"
 #include "http/common/client_headers.hpp"
 #include "http/server/accept.hpp"
@@ -25,32 +27,53 @@ constexpr std::chrono::seconds kWatchWait{30};
 constexpr std::chrono::seconds kWatchMarkTimeout{1};
 constexpr std::size_t kWatchPageBytes = 1024 * 1024;
 
+// A client that waits for a lock. The end of a session frees a lock without a change of its key.
+struct AwaitedLock {
+  std::string key;
+  LogIndex seen;  // A node that is behind this index may not know yet that the lock is held.
+
+  bool isFree(const ClusterState& state) const {
+    return state.appliedIndex >= seen && state.findLock(LockSpace::Values, key) == nullptr;
+  }
+};
+
 class WatchPoll final : public LongPoll {
  public:
-  WatchPoll(const Cluster& api, ValueWatch watch, StreamAuthorization permit, bool withCursors)
-      : api_(api), watch_(std::move(watch)), permit_(std::move(permit)), withCursors_(withCursors) {}
+  WatchPoll(const Cluster& api, ValueWatch watch, StreamAuthorization permit, bool withCursors,
+            std::optional<AwaitedLock> lock)
+      : api_(api),
+        watch_(std::move(watch)),
+        permit_(std::move(permit)),
+        withCursors_(withCursors),
+        lock_(std::move(lock)) {}
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();
     permit_.require(*state);
-    std::string items;
-    const auto take = [this, &items](std::string_view, const Body& json) {
-      items.append(items.empty() ? "" : ",").append(json.view());
-      if (withCursors_ && watch_.isConsistent())
-        items.insert(items.size() - 1, R"(,"cursor":")" + watch_.cursor() + '"');
-    };
-    watch_.advance(*state, kWatchPageBytes, take, api_.local.lineage().oldCopy);
-    if (!items.empty()) return respond(*state, items);
+    if (!lock_ || lock_->isFree(*state))
+      if (const std::string items = advance(*state); lock_ || !items.empty()) return respond(*state, items);
     requireNotStalled(api_);
     return std::nullopt;
   }
 
   Response giveUp() override {
     requireNotStalled(api_);
-    return respond(*api_.reader.state(), {});
+    const auto state = api_.reader.state();
+    return respond(*state, lock_ && permit_.holds(*state) ? advance(*state) : "");
   }
 
  private:
+  std::string advance(const ClusterState& state) {
+    std::string items;
+    const auto take = [this, &items](std::string_view, const Body& json) {
+      items.append(items.empty() ? "" : ",").append(json.view());
+      if (withCursors_ && watch_.isConsistent())
+        items.insert(items.size() - 1, R"(,"cursor":")" + watch_.cursor() + '"');
+    };
+    watch_.advance(state, kWatchPageBytes, take, api_.local.lineage().oldCopy);
+    return items;
+  }
+
   Response respond(const ClusterState& state, const std::string& items) const {
     Response response = jsonResponse("{\"changes\":[" + items + "],\"cursor\":\"" + watch_.cursor() + "\"}");
     response.with("Vary", "Accept");
@@ -62,6 +85,7 @@ class WatchPoll final : public LongPoll {
   ValueWatch watch_;
   const StreamAuthorization permit_;
   const bool withCursors_;
+  const std::optional<AwaitedLock> lock_;
 };
 
 // Each item has the cursor as its id, so a browser resumes by itself.
@@ -113,7 +137,16 @@ struct WatchRequest {
   bool streams = false;
   bool withCursors = false;
   bool reportsOldCopy = false;
+  std::optional<AwaitedLock> lock = {};
 };
+
+std::optional<AwaitedLock> parseAwaitedLock(const Request& head, const WatchRequest& watch) {
+  if (head.headers.find(kUntilUnlockedHeader) == nullptr) return std::nullopt;
+  if (watch.keys.isPrefix || watch.streams)
+    refuseRequest(std::string(kUntilUnlockedHeader) + " applies only to a long poll of one key");
+  const std::string* seen = head.headers.find(kSeenIndexHeader);
+  return AwaitedLock{watch.keys.text, LogIndex(seen != nullptr ? parseDecimal(*seen).value_or(0) : 0)};
+}
 
 // Lets all watches that arrive together share one write of the watch mark. Any thread may use it.
 class WatchMarkRenewal : public std::enable_shared_from_this<WatchMarkRenewal> {
@@ -168,6 +201,7 @@ void WatchHandler::watch(Call& call) {
                        std::chrono::steady_clock::now() + waitIn(query, kWatchWait),
                        asksFor(call.request, kEventStream),
                        call.request.headers.find(kCursorsHeader) != nullptr};
+  request.lock = parseAwaitedLock(call.request, request);
   // A browser reconnects to its original URL, and sends its position in a header.
   const std::string* resumed = request.streams ? call.request.headers.find("Last-Event-ID") : nullptr;
   const std::string cursor = resumed != nullptr ? *resumed : query.text("cursor").value_or("");
@@ -213,8 +247,9 @@ void WatchHandler::beginAfterBarrier(Responder& responder, WatchRequest request)
 void WatchHandler::begin(Responder& responder, const WatchRequest& request) {
   ValueWatch watch(api_.reader.valueHistory(), items_, request.keys, request.cursor);
   if (!request.streams)
-    return responder.poll(request.deadline, std::make_unique<WatchPoll>(api_, std::move(watch),
-                                                                        request.permit, request.withCursors));
+    return responder.poll(request.deadline,
+                          std::make_unique<WatchPoll>(api_, std::move(watch), request.permit,
+                                                      request.withCursors, request.lock));
   Response head;
   head.contentType = kEventStream;
   head.body = Body("retry: 1000\n\n");

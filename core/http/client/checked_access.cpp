@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "http/client/node_url.hpp"
+#include "http/client/token_file.hpp"
 #include "net/url.hpp"
 
 namespace clusterkit::http {
@@ -58,7 +59,7 @@ std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
     given.token = *token;
   }
   if (!given.tokenFile.empty()) {
-    const std::string token = readToken(given.tokenFile);
+    const std::string token = TokenFile::named(given.tokenFile).read();
     if (!isFile(given.tokenFile)) {  // A pipe can be read only once.
       given.token = token;
       given.tokenFile.clear();

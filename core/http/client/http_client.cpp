@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "http/client/checked_access.hpp"
 #include "http/client/client_connection.hpp"
 #include "http/client/cluster_memory.hpp"
 #include "http/client/node_url.hpp"
+#include "http/client/token_file.hpp"
 #include "http/common/client_headers.hpp"
 #include "http/common/query.hpp"
 #include "net/connecting.hpp"
@@ -41,14 +41,9 @@ Server parseServer(const std::string& text, const ClientAccess& access) {
           access.memory};
 }
 
-// Empty: the client has none.
-std::string tokenOf(const ClientAccess& access) {
-  if (access.tokenFile.empty()) return access.token;
-  try {
-    return readToken(access.tokenFile);
-  } catch (const std::runtime_error& error) {
-    throw ClientError(ClientError::Reached::No, error.what());
-  }
+void addUnlessGiven(std::vector<Header>& headers, const char* name, std::string value) {
+  const auto same = [name](const Header& header) { return equalsIgnoreCase(header.name, name); };
+  if (std::ranges::none_of(headers, same)) headers.push_back({name, std::move(value)});
 }
 
 // Returns true if a proxy that normalizes paths might change this one.
@@ -151,6 +146,22 @@ struct HttpClient::Session {
     keptSince = WaitLimits::Clock::now();
     return answer;
   }
+
+  // Repeats a GET whose kept connection has been closed. Throws ClientError, with `name` for the server.
+  ClientAnswer deliver(const std::string& name, Method method, const std::string& request,
+                       const BodySink* into, const WaitLimits& limits) {
+    for (;;) {
+      std::unique_ptr<ClientConnection> connection = takeKept();
+      const bool mayRepeat = connection && method == Method::get;
+      if (!connection) connection = connect(name, limits);
+      try {
+        return exchange(std::move(connection), request, into, limits);
+      } catch (const ExchangeError& error) {
+        if (!mayRepeat || error.cause() == ExchangeError::Cause::TimedOut)
+          throw clientErrorOf(error, name, ClientError::Reached::Possibly);
+      }
+    }
+  }
 };
 
 std::optional<std::uint64_t> ClientAnswer::number(std::string_view header) const {
@@ -205,37 +216,28 @@ ClientAnswer HttpClient::send(Method method, const std::string& target, const st
   const std::string path = target.substr(0, target.find('?'));
   if (!session_->server.path.empty() && leavesPrefix(path)) return refusalOfPath(method);
   std::vector<Header> all = headers;
-  const auto unlessGiven = [&all](const char* name, std::string value) {
-    const auto same = [name](const Header& header) { return equalsIgnoreCase(header.name, name); };
-    if (std::ranges::none_of(all, same)) all.push_back({name, std::move(value)});
-  };
-  unlessGiven("Host", Url{session_->server.scheme == Scheme::Tls, session_->server.address}.authority());
+  addUnlessGiven(all, "Host",
+                 Url{session_->server.scheme == Scheme::Tls, session_->server.address}.authority());
   if (method == Method::put || method == Method::post || method == Method::patch) {
-    unlessGiven("Content-Length", std::to_string(body.size()));
-    if (method != Method::put && !body.empty()) unlessGiven("Content-Type", std::string(kJson));
+    addUnlessGiven(all, "Content-Length", std::to_string(body.size()));
+    if (method != Method::put && !body.empty()) addUnlessGiven(all, "Content-Type", std::string(kJson));
   }
-  const std::string token = access_ ? tokenOf(*access_) : "";
-  if (!token.empty()) unlessGiven("Authorization", "Bearer " + token);
-  if (mayBeNormalized(path)) unlessGiven(kPathHeader, path);
+  if (mayBeNormalized(path)) addUnlessGiven(all, kPathHeader, path);
   ClusterMemory* const memory = access_ ? access_->memory.get() : nullptr;
   if (memory != nullptr) memory->addHeaders(all);
-  const std::string request = requestBytes(nameOf(method), session_->server.path + target, all, body);
 
   const WaitLimits limits{WaitLimits::Clock::now() + session_->timeouts.whole, "no complete response in time",
                           session_->abort.get(), session_->timeouts.answer};
-  for (;;) {
-    std::unique_ptr<ClientConnection> connection = session_->takeKept();
-    const bool mayRepeat = connection && method == Method::get;
-    if (!connection) connection = session_->connect(address_, limits);
-    try {
-      ClientAnswer answer = session_->exchange(std::move(connection), request, into, limits);
-      if (memory != nullptr) memory->recordResponse(address_, answer);
-      return answer;
-    } catch (const ExchangeError& error) {
-      if (!mayRepeat || error.cause() == ExchangeError::Cause::TimedOut)
-        throw clientErrorOf(error, address_, ClientError::Reached::Possibly);
-    }
-  }
+  const auto sendWith = [&](const std::string& to, const std::string& token) {
+    std::vector<Header> sent = all;
+    if (!token.empty()) addUnlessGiven(sent, "Authorization", "Bearer " + token);
+    const std::string request = requestBytes(nameOf(method), session_->server.path + to, sent, body);
+    ClientAnswer answer = session_->deliver(address_, method, request, into, limits);
+    if (memory != nullptr) memory->recordResponse(address_, answer);
+    return answer;
+  };
+  if (!access_ || access_->tokenFile.empty()) return sendWith(target, access_ ? access_->token : "");
+  return TokenFile::named(access_->tokenFile).exchange(target, limits, sendWith);
 }
 
 }  // namespace clusterkit::http

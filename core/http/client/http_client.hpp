@@ -59,7 +59,8 @@ class HttpClient {
   HttpClient& operator=(const HttpClient&) = delete;
 
   // `target` is percent-encoded. Throws ClientError. Follows no redirects, repeats nothing by itself but a
-  // GET whose kept-alive connection had been closed by the server.
+  // GET whose kept-alive connection had been closed by the server, and a request whose token has been renewed
+  // meanwhile (token_file.hpp).
   ClientAnswer get(const std::string& target, const std::vector<Header>& headers = {});
   // A GET whose body, when the status is 2xx, is given to `into` piece by piece; what that throws ends the
   // request. Nothing is repeated. A body that ends with its connection looks whole when it was cut short.

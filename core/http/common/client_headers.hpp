@@ -24,7 +24,12 @@ inline constexpr const char* kNodeHeader = "X-ClusterKit-Node";
 inline constexpr const char* kPathHeader = "X-ClusterKit-Path";
 // This identifies the process that registers an instance, reports for it, or deregisters it.
 inline constexpr const char* kRunHeader = "X-ClusterKit-Run";
+// A health check that was registered from another machine sends this header. Its request comes from a node's
+// address, but must not get the trust that this address has.
+inline constexpr const char* kRemoteCheckHeader = "X-ClusterKit-Remote-Check";
 // A watch with this header gets a cursor in each item after which the watcher's keys are consistent.
 inline constexpr const char* kCursorsHeader = "X-ClusterKit-Cursors";
+// With this header, the poll of a key's watch ends when nobody holds the key's lock, instead of at a change.
+inline constexpr const char* kUntilUnlockedHeader = "X-ClusterKit-Until-Unlocked";
 
 }  // namespace clusterkit::http

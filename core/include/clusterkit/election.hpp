@@ -86,6 +86,8 @@ class Election {
   // Returns the time before which no other candidate can lead, unless the key is deleted. Each renewal
   // extends it. [any]
   MonotonicTime leadsUntil() const;
+  // Returns why the renewal of a lost term has failed, if that is known. Call it before resign(). [any]
+  std::optional<ClientError> lastError() const;
 
   // Returns the current leader, or nullopt if nobody leads. The read is linearizable, and throws ClientError
   // on failure. [any]

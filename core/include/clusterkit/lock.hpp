@@ -12,6 +12,7 @@
 #include <clusterkit/types.hpp>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -62,6 +63,8 @@ class Lock {
   // Returns the time before which no other client can hold the lock, unless its key is deleted. Each renewal
   // extends it. [any]
   MonotonicTime heldUntil() const;
+  // Returns why the renewal of a lost lock has failed, if that is known. Call it before release(). [any]
+  std::optional<ClientError> lastError() const;
 
  private:
   struct Parts;

@@ -22,6 +22,11 @@ endforeach()
 add_test(NAME clients_stories_go COMMAND clients_stories)
 set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
+add_test(NAME clients_tokens COMMAND /usr/bin/python3 -B -W error ${CMAKE_SOURCE_DIR}/tests/clients/tokens_test.py)
+set_tests_properties(clients_tokens PROPERTIES LABELS e2e TIMEOUT 240
+  ENVIRONMENT "PYTHONPATH=${CMAKE_SOURCE_DIR}/clients/python/src;DRIVERS=${CMAKE_BINARY_DIR}/tests"
+  ENVIRONMENT_MODIFICATION PATH=path_list_prepend:${CMAKE_BINARY_DIR}/bin)
+
 # The tests of tests/operations that run the Go store
 set(kv ${CMAKE_BINARY_DIR}/tests/go_kv)
 file(GLOB kv_sources CONFIGURE_DEPENDS ${module}/internal/kvstore/*.go)

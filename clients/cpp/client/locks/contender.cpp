@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/json_body.hpp"
 #include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
@@ -19,12 +19,6 @@ using Clock = std::chrono::steady_clock;
 // A request that begins at the end of the wait has this long.
 constexpr Duration kLastRequest = 3s;
 constexpr Duration kOutagePause = 200ms;
-
-bool mayBeRelease(const NodeEvent& event, const std::string& key) {
-  if (event.type == "gap") return true;  // The release may be among the lost events.
-  const JsonBody body(event.json);
-  return body.text("change") == "released" && body.text("key") == key && !body.has("space");
-}
 
 }  // namespace
 
@@ -86,23 +80,20 @@ void Contender::beginAcquisition() {
 }
 
 void Contender::endAcquisition() {
-  endFeed();
+  endWatch();
   const std::lock_guard guard(own_->mutex);
   own_->acquiring = false;
 }
 
-void Contender::beginFeed() {
-  {
-    const std::lock_guard guard(own_->mutex);
-    own_->feed.emplace(addresses_, std::vector<std::string>{"session_change"}, access_);
-    if (stopped()) own_->feed->connections().abort();
-  }
-  own_->feed->beginNow(endOf(limit()));
+void Contender::beginWatch() {
+  const std::lock_guard guard(own_->mutex);
+  own_->watch.emplace(addresses_, key_, access_);
+  if (stopped()) own_->watch->connections().abort();
 }
 
-void Contender::endFeed() {
+void Contender::endWatch() {
   const std::lock_guard guard(own_->mutex);
-  own_->feed.reset();
+  own_->watch.reset();
 }
 
 // A lock that the program has not been told of is freed when its session is abandoned. Once the program knows
@@ -139,23 +130,16 @@ Contender::Attempt Contender::attempt(const std::string& value) {
 
 // Waits until another attempt may succeed, or until `until`.
 void Contender::awaitRelease(MonotonicTime until) {
-  const MonotonicTime end = std::min(until, delayed_.value_or(until));
-  const auto isFree = [this](const NodeEvent& event) { return mayBeRelease(event, key_); };
-  while (Clock::now() < end && !own_->session->lost()) {
-    const Duration poll = std::max<Duration>(options_.ttl, 1s);  // A TTL of 0 must not make it a busy loop.
-    const std::vector<NodeEvent> events = own_->feed->next(std::min(end, endOf(poll)));
-    if (!delayed_ && std::any_of(events.begin(), events.end(), isFree)) return;
-  }
+  // The next attempt replaces a session that is lost meanwhile. A TTL of 0 must not make this a busy loop.
+  const MonotonicTime end = std::min(until, endOf(std::max<Duration>(options_.ttl, 1s)));
+  if (!delayed_) return own_->watch->await(end);
+  connections_.pause(std::max<Duration>(std::min(end, *delayed_) - Clock::now(), 0s));
 }
 
-// Events are requested only if the lock is taken. The feed then begins before the next attempt, so that no
-// release is missed.
 bool Contender::contend(const std::string& value, MonotonicTime until) {
-  endFeed();
   for (;;) {
     if (!own_->session || own_->session->lost()) {
       abandonSession(Settle::InBackground);
-      endFeed();  // A cluster that was bootstrapped again numbers its events from the start.
       beginSession();
     }
     const Attempt made = attempt(value);
@@ -165,10 +149,8 @@ bool Contender::contend(const std::string& value, MonotonicTime until) {
       continue;
     }
     if (Clock::now() >= until) return false;
-    if (own_->feed)
-      awaitRelease(until);
-    else
-      beginFeed();
+    if (!own_->watch) beginWatch();
+    awaitRelease(until);
   }
 }
 
@@ -255,12 +237,17 @@ void Contender::stop() {
   if (!own_->acquiring) return;
   connections_.abort();
   if (const auto creation = own_->creation.lock()) creation->abort();
-  if (own_->feed) own_->feed->connections().abort();
+  if (own_->watch) own_->watch->connections().abort();
 }
 
 bool Contender::held() const {
   const std::lock_guard guard(own_->mutex);
   return own_->session && own_->session->holds() && !own_->session->lost();
+}
+
+std::optional<ClientError> Contender::lastError() const {
+  const std::lock_guard guard(own_->mutex);
+  return own_->session ? own_->session->lastError() : std::nullopt;
 }
 
 MonotonicTime Contender::heldUntil() const {

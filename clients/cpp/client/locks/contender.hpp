@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/kept_session.hpp"
+#include "clients/cpp/client/locks/release_watch.hpp"
 #include "clients/cpp/client/locks/releases.hpp"
 
 namespace clusterkit {
@@ -38,6 +38,7 @@ class Contender {
   LogIndex index() const { return index_; }
   WriteFence fence() const { return {{}, key_, index().value}; }
   MonotonicTime heldUntil() const;
+  std::optional<ClientError> lastError() const;
 
  private:
   enum class Attempt : std::uint8_t { Acquired, Refused, SessionEnded };
@@ -53,7 +54,7 @@ class Contender {
     // The mutex guards the members below, which only the caller's thread replaces.
     std::mutex mutex;
     std::unique_ptr<KeptSession> session;
-    std::optional<EventFeed> feed;
+    std::optional<ReleaseWatch> watch;
     std::weak_ptr<Connections> creation;  // These connections are creating a session.
     bool acquiring = false;
   };
@@ -66,8 +67,8 @@ class Contender {
   void finish(Claim claim, Settle how);
   void beginAcquisition();
   void endAcquisition();
-  void beginFeed();
-  void endFeed();
+  void beginWatch();
+  void endWatch();
   Attempt attempt(const std::string& value);
   void awaitRelease(MonotonicTime until);
   bool contend(const std::string& value, MonotonicTime until);

@@ -156,6 +156,8 @@ LogIndex Election::index() const { return parts_->contender.index(); }
 
 WriteFence Election::fence() const { return parts_->contender.fence(); }
 
+std::optional<ClientError> Election::lastError() const { return parts_->contender.lastError(); }
+
 MonotonicTime Election::leadsUntil() const { return parts_->contender.heldUntil(); }
 
 std::optional<Leader> Election::leader() const {

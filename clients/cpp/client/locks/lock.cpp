@@ -29,6 +29,8 @@ LogIndex Lock::index() const { return parts_->contender.index(); }
 
 WriteFence Lock::fence() const { return parts_->contender.fence(); }
 
+std::optional<ClientError> Lock::lastError() const { return parts_->contender.lastError(); }
+
 MonotonicTime Lock::heldUntil() const { return parts_->contender.heldUntil(); }
 
 }  // namespace clusterkit

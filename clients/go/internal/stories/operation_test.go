@@ -82,12 +82,12 @@ func TestLocksWorkersAndHooksNeedOnlyTheirRulesInAClosedCluster(t *testing.T) {
 	expect.Error(t, expect.ErrorOf(unauthenticated.Lock(ctx, "job", options)), clusterkit.ErrUnauthorized)
 	expect.Error(t, expect.ErrorOf(unauthenticated.Join(ctx, "mail", clusterkit.WorkerOptions{})), clusterkit.ErrUnauthorized)
 
-	holder := connectWith(t, cluster.newToken("holder", "values:job=write services=write"))
+	holder := connectWith(t, cluster.newToken("holder", "values:job=write"))
 	lock := expect.Must(holder.Lock(ctx, "job", options))
 	expect.Error(t, expect.ErrorOf(holder.Lock(ctx, "other", options)), clusterkit.ErrForbidden)
-	expect.Error(t, expect.ErrorOf(holder.Lock(ctx, "job", options)), clusterkit.ErrForbidden) // it cannot wait
+	expect.Error(t, expect.ErrorOf(holder.TryLock(ctx, "job", options)), clusterkit.ErrLocked)
 
-	cluster.operate("token", "new", "ann", "values:job=write", "services=write", "events=read", "--certificate")
+	cluster.operate("token", "new", "ann", "values:job=write", "events=read", "--certificate")
 	ann := cluster.anonymous()
 	ann.Certificate, ann.Key = cluster.file("ann.pem"), cluster.file("ann.key")
 	waiter, taken := connectWith(t, ann), make(chan error, 1)
@@ -132,8 +132,8 @@ func TestLocksWorkersAndHooksNeedOnlyTheirRulesInAClosedCluster(t *testing.T) {
 func TestElectionsAndServicesNeedOnlyThePermissionsInTheReadme(t *testing.T) {
 	t.Parallel()
 	cluster := startClosed(t)
-	writer := connectWith(t, cluster.newToken("writer", "values:job=write services=write"))
-	reader := connectWith(t, cluster.newToken("reader", "values:job=read services=read"))
+	writer := connectWith(t, cluster.newToken("writer", "values:job=write services:web=write"))
+	reader := connectWith(t, cluster.newToken("reader", "values:job=read services:web=read"))
 	leaders := expect.Must(reader.NewElection("job", clusterkit.LockOptions{}).Observe(ctx))
 	expect.Equal(t, expect.Receive(t, leaders.C).Exists(), false)
 	election := writer.NewElection("job", clusterkit.LockOptions{})

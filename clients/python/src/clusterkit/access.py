@@ -8,10 +8,8 @@ import ssl
 from pathlib import Path
 
 from clusterkit.addresses import Address
-
-_MAX_TOKEN_SIZE, _MAX_TOKEN_FILE_SIZE = 4096, 8192
-
-File = str | os.PathLike[str]
+from clusterkit.token_file import File as File
+from clusterkit.token_file import TokenFile, checked_token, read_token
 
 
 class Access:
@@ -33,8 +31,8 @@ class Access:
             raise ValueError("a certificate and its key belong together")
         if context is not None and (authorities or certificate):
             raise ValueError("a context has its own CAs and certificate: load them there")
-        self._token = None if token is None else _checked_token(token.strip(), "the token")
-        self._token_file = token_file
+        self._token = "" if token is None else checked_token(token.strip(), "the token")
+        self.token_file = None if token_file is None else TokenFile(token_file)
         self._authorities, self._certificate, self._key = authorities, certificate, key
         self._given = context
         self.uses_tls = context is not None or authorities is not None or certificate is not None
@@ -42,25 +40,19 @@ class Access:
         if token_file is not None:
             read = read_token(token_file)
             if not Path(token_file).is_file():  # a pipe can be read once
-                self._token, self._token_file = read, None
+                self._token, self.token_file = read, None
         if self.uses_tls:
             self._context()
-
-    @property
-    def has_token_file(self) -> bool:
-        """Whether headers() reads a file."""
-        return self._token_file is not None
 
     def without_token(self) -> Access:
         """For servers that are no nodes."""
         other = copy.copy(self)
-        other._token = other._token_file = None
+        other._token, other.token_file = "", None
         return other
 
-    def headers(self) -> dict[str, str]:
-        """Of each request."""
-        token = self._token if self._token_file is None else read_token(self._token_file)
-        return {} if token is None else {"Authorization": f"Bearer {token}"}
+    def token(self) -> str:
+        """Returns the token for the next request, or "" without one. It may read `token_file`."""
+        return self._token if self.token_file is None else self.token_file.read()
 
     def context_for(self, address: Address) -> ssl.SSLContext | None:
         """None: without TLS."""
@@ -86,18 +78,3 @@ class Access:
                 context.load_cert_chain(self._certificate, self._key)
             self._made = (state, context)
         return self._made[1]
-
-
-def read_token(file: File) -> str:
-    with open(file, "rb") as opened:
-        content = opened.read(_MAX_TOKEN_FILE_SIZE + 1)
-    text = content.decode("utf-8", "replace") if len(content) <= _MAX_TOKEN_FILE_SIZE else ""
-    return _checked_token(text, f"the token in {os.fspath(file)}")
-
-
-def _checked_token(text: str, place: str) -> str:
-    """Names the place, and never what is in it."""
-    token = text.removeprefix("\ufeff").strip(" \t\r\n\v\f")
-    if not 0 < len(token) <= _MAX_TOKEN_SIZE or not all("!" <= letter <= "~" for letter in token):
-        raise ValueError(f"{place} is none: expected is one word, as the node has told it")
-    return token

@@ -9,7 +9,19 @@ from clusterkit.access import Access
 from clusterkit.connections import Connections
 from clusterkit.errors import Closed
 from clusterkit.forks import PerProcess, Process
-from clusterkit.plans import Ask, Background, Call, Followed, Pause, Plan, Sleep, Start, Step, Until
+from clusterkit.plans import (
+    Ask,
+    Background,
+    Call,
+    Followed,
+    Pause,
+    Plan,
+    ReadToken,
+    Sleep,
+    Start,
+    Step,
+    Until,
+)
 
 T = TypeVar("T")
 
@@ -82,6 +94,10 @@ class Calls:
                 if self.closed:
                     raise Closed()
                 return self._connections.ask(address, request, timeout, body_timeout)
+            case ReadToken():
+                if self.closed:
+                    raise Closed()
+                return self.access.token()
             case Pause(seconds):
                 self._connections.pause(seconds)
             case Sleep(seconds):

@@ -10,13 +10,14 @@ import ssl
 import threading
 import time
 from collections import defaultdict
+from dataclasses import replace
 from http.client import HTTPConnection
 
 from clusterkit.access import Access
 from clusterkit.addresses import Address
 from clusterkit.forks import PerProcess, close_inherited, disown_at_fork
 from clusterkit.helper_threads import Places, Resolver
-from clusterkit.messages import Answer, NoAnswer, Request
+from clusterkit.messages import Answer, NoAnswer, Request, authorization
 from clusterkit.timed_socket import TimedSocket
 
 CONNECT_TIMEOUT = 2.0  # Seconds. It applies to the name lookup, to each IP address, and to the TLS handshake.
@@ -62,13 +63,14 @@ class Connections:
         connection.deadline = deadline
         sent = is_reusable = False
         try:
-            headers = {**self._access.headers(), **request.headers}
+            token = self._access.token()
+            headers = {**authorization(token), **request.headers}
             if connection.raw is None:
                 self._connect(connection, address)
             self._require_open()  # close() cannot end a connection that was being made.
             sent = True
             response, is_reusable = _exchange(connection, address, request, headers, body_timeout)
-            return response
+            return replace(response, token=token, token_file=self._access.token_file)
         except (OSError, http.client.HTTPException) as error:
             raise NoAnswer(address, sent, error) from error
         except ValueError as error:

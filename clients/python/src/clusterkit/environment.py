@@ -7,7 +7,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from clusterkit.access import Access, read_token
+from clusterkit.access import Access
+from clusterkit.token_file import read_token
 from clusterkit.addresses import checked_address
 from clusterkit.identity import Identity
 

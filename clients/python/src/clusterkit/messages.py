@@ -7,7 +7,10 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from types import MappingProxyType
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from clusterkit.token_file import TokenFile
 
 NO_HEADERS: Mapping[str, str] = MappingProxyType({})
 JSON: Mapping[str, str] = MappingProxyType({"Content-Type": "application/json"})
@@ -19,6 +22,11 @@ def duration_text(name: str, seconds: float) -> str:
     if not 0 <= seconds < math.inf:
         raise ValueError(f"{name} {seconds!r}: expected a number of seconds, 0 or more")
     return f"{round(seconds * 1000)}ms"
+
+
+def authorization(token: str) -> dict[str, str]:
+    """Returns the headers that carry the token, or none for an empty one."""
+    return {"Authorization": f"Bearer {token}"} if token else {}
 
 
 def cut_to_bytes(text: str, size: int) -> str:
@@ -43,6 +51,9 @@ class Answer:
     status: int
     headers: Mapping[str, str]  # names in lower case
     body: bytes
+    # The request carried this token from this file.
+    token: str = field(default="", repr=False)
+    token_file: TokenFile | None = None
 
     def json(self) -> Any:
         return json.loads(self.body)

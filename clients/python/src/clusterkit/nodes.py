@@ -28,6 +28,7 @@ from clusterkit.retrying import (
     pause_before,
     refusal_of,
 )
+from clusterkit.token_renewal import exchange
 
 _MAX_INDEX_AGE = 5.0  # Seconds. With an older index, a busy cluster would refuse a retry that is new to it.
 
@@ -138,7 +139,7 @@ class Nodes:
             raise Refused(400, ClusterKitError("invalid", message, Failures(request.changes).outcome()))
         began = time.monotonic()
         try:
-            response: Answer = yield Ask(endpoint.address, request, timeout, body_timeout)
+            response = yield from exchange(Ask(endpoint.address, request, timeout, body_timeout))
             self._learn(endpoint, response)
             if response.status >= 400:
                 raise refusal_of(response, request.changes)

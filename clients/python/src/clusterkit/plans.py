@@ -32,6 +32,13 @@ class Ask:
 
 
 @dataclass(frozen=True)
+class ReadToken:
+    """A step that results in the client's current token. It raises OSError, ValueError or Closed."""
+
+    timeout: float  # The blocking client waits for the disk instead.
+
+
+@dataclass(frozen=True)
 class Pause:
     """A step that waits, and returns early when the client is closed."""
 
@@ -87,7 +94,7 @@ class Until:
     seconds: float | None
 
 
-Step: TypeAlias = Ask | Pause | Start | Sleep | Call | Until
+Step: TypeAlias = Ask | ReadToken | Pause | Start | Sleep | Call | Until
 Plan: TypeAlias = Generator[Step, Any, T]
 
 

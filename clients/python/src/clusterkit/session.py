@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import logging
 import threading
 from collections.abc import Callable
 from contextlib import suppress
@@ -15,6 +16,8 @@ from clusterkit.messages import JSON, Answer
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Call, Plan, Sleep, Start
 from clusterkit.retrying import SHORT_PAUSE
+
+_log = logging.getLogger("clusterkit")
 
 CLEANUP_TIMEOUT = 1.0  # A call waits this many seconds for a cleanup.
 
@@ -120,8 +123,9 @@ class Session:
         try:
             while (yield from self._renew_in_time()):
                 pass
-        except ClusterKitError:
-            pass  # on_lost reports the failure.
+        except ClusterKitError as error:  # on_lost reports the loss, but has no cause.
+            if error.code in ("unauthorized", "forbidden") and not self._is_ending:
+                _log.warning("the session %s was not renewed: %s", self.id, error)
         finally:
             self._lost = True
         if self.process.is_current:

@@ -12,16 +12,17 @@ from functools import partial
 from urllib.parse import quote
 
 from clusterkit.errors import ClusterKitError, LockDelayed, Outcome
-from clusterkit.events import Event, EventFeed
-from clusterkit.feed import GRACE, MAX_POLL_WAIT
+from clusterkit.feed import GRACE
 from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan, Signal, Until
+from clusterkit.release_feed import ReleaseFeed
 from clusterkit.releases import Release
-from clusterkit.retrying import SHORT_PAUSE
+from clusterkit.retrying import FIRST_PAUSE, SHORT_PAUSE
 from clusterkit.session import CLEANUP_TIMEOUT, Purpose, Session, refuse_zero_ttl
 
 _REFUSALS = ("locked", "lock_delayed", "no_session")
+_MAX_RELEASE_WAIT = 5.0  # A waiter tries again after this many seconds, in case its node hangs.
 
 
 @dataclass(frozen=True)
@@ -187,11 +188,9 @@ class Term:
 
     def _contend(self, deadline: float, last: float) -> Plan[bool]:
         """No request continues beyond `last`."""
-        events: EventFeed | None = None
+        releases = ReleaseFeed(self._nodes, self._options.key)
         while True:
-            former, session = self._session, (yield from self._living_session(last))
-            if session is not former:
-                events = None  # A cluster that was bootstrapped again numbers its events from the start.
+            session = yield from self._living_session(last)
             was_in_doubt, session.may_hold = session.may_hold, True
             try:
                 if (yield from self._take(session, self._timeout_until(last))):
@@ -205,16 +204,13 @@ class Term:
                 if refusal.code == "no_session":
                     self._take_release()  # This ends the renewals, and there is nothing to delete.
                     continue
-                delay = refusal.seconds if isinstance(refusal, LockDelayed) else math.inf
-            if time.monotonic() >= deadline:
+                delay = refusal.seconds if isinstance(refusal, LockDelayed) else None
+            if (left := deadline - time.monotonic()) <= 0:
                 return False
-            if events is None:  # The feed begins before the next attempt, so that no release is missed.
-                events = EventFeed(self._nodes, types="session_change")
-                events.max_pause = SHORT_PAUSE
-                yield from events.begin(self._timeout_until(last))
+            if delay is None:
+                yield from releases.next(min(left, self._options.ttl, _MAX_RELEASE_WAIT))
             else:
-                until = min(deadline, time.monotonic() + delay)
-                yield from self._wait(events, session, until, delay == math.inf)
+                yield Pause(min(left, max(delay, FIRST_PAUSE)))
 
     def _living_session(self, last: float) -> Plan[Session]:
         """A session whose creation spanned an outage would be lost at once, so it is replaced."""
@@ -229,17 +225,6 @@ class Term:
             if not session.is_renewal_due:
                 break
         return session
-
-    def _wait(self, events: EventFeed, session: Session, until: float, for_release: bool) -> Plan[None]:
-        while session.is_alive and (left := until - time.monotonic()) > 0:
-            event = yield from events.next(min(left, self._options.ttl, MAX_POLL_WAIT))
-            if event is not None and for_release and self._is_release(event):
-                return
-
-    def _is_release(self, event: Event) -> bool:
-        if event.type == "gap":  # The release may be among the lost events.
-            return True
-        return bool(event.data["change"] == "released" and event.data["key"] == self._options.key)
 
 
 class Terms:

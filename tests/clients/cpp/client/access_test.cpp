@@ -67,6 +67,22 @@ TEST(ClientAccess, ShowsTheTokenThatItsFileHasNow) {
   EXPECT_THAT(shownTo(node), testing::ElementsAre("Bearer old", "Bearer new", "Bearer ck.ann.secret", ""));
 }
 
+TEST(ClientAccess, AnEmptyFileAndALoginLimitDoNotDelayTheNextToken) {
+  const test::TempDir directory;
+  const AnsweringServer node([&directory, count = 0](const http::Request& request) mutable {
+    if (request.path == "/v1/access/self") return stored();
+    directory.write("token", ++count < 4 ? "" : "new");
+    if (count == 1 || count == 5) return stored();
+    return count == 3 ? refusal(401, "unauthorized")
+                      : refusal(429, "too_many_requests").with("Retry-After", "59");
+  });
+  Client client({node.address()}, {.tokenFile = directory.write("token", "old").string()});
+  client.setData("k", "1");
+  client.setData("k", "1");
+  EXPECT_THAT(shownTo(node),
+              testing::ElementsAre("Bearer old", "Bearer old", "Bearer old", "Bearer old", "Bearer new"));
+}
+
 TEST(ClientAccess, ReadsATokenFromAPipeOnce) {
   const AnsweringServer node(stored);
   int ends[2];

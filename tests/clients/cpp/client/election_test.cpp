@@ -22,7 +22,6 @@ class Contending : public testing::Test {
     node.on("POST /v1/sessions/", R"({"locks":[{"index":7}]})");
     node.on("PUT /v1/kv/k?acquire", lockedKey("{}", 7));
     node.on("GET /v1/kv/k", lockedKey("ann", 7));
-    node.on("GET /v1/events", R"({"events":[],"last_seq":1,"oldest_seq":1})");
     node.on("GET /v1/watch", R"({"changes":[{"change":"set"}],"cursor":"c"})");
   }
   static http::Response lockedKey(const std::string& value, int index, const std::string& session = "s1") {
@@ -191,7 +190,7 @@ TEST_F(Contending, DestroyingAnElectionEndsACampaignOnAnotherThread) {
   node.on("PUT /v1/kv/k?acquire", http::test::refusal(409, "locked"));
   auto election = std::make_unique<Election>(nodes, "k");
   auto won = std::async(std::launch::async, [&same = *election] { return same.campaign("ann", 1h); });
-  EXPECT_TRUE(node.hears("GET /v1/events", 2));
+  EXPECT_TRUE(node.hears("GET /v1/watch", 2));
   election.reset();
   EXPECT_FALSE(won.get());
   EXPECT_GE(node.count("DELETE /v1/sessions/s1"), 1u);

@@ -13,7 +13,19 @@ from clusterkit.access import Access
 from clusterkit.aio.connections import Connections
 from clusterkit.errors import Closed
 from clusterkit.forks import Process
-from clusterkit.plans import Ask, Background, Call, Followed, Pause, Plan, Sleep, Start, Step, Until
+from clusterkit.plans import (
+    Ask,
+    Background,
+    Call,
+    Followed,
+    Pause,
+    Plan,
+    ReadToken,
+    Sleep,
+    Start,
+    Step,
+    Until,
+)
 
 T = TypeVar("T")
 
@@ -141,11 +153,13 @@ class Calls:
         return self._last
 
     async def _take(self, here: _OnLoop, step: Step, woken: asyncio.Event | None) -> object:
-        if self.closed and isinstance(step, Ask | Sleep):
+        if self.closed and isinstance(step, Ask | ReadToken | Sleep):
             raise Closed()
         match step:
             case Ask(address, request, timeout):
                 return await here.connections.ask(address, request, timeout)
+            case ReadToken(timeout):
+                return await here.connections.read_token(timeout)
             case Pause(seconds):
                 if not self.closed:
                     await wait_for(here.closing, seconds)

@@ -6,7 +6,7 @@ import asyncio
 import socket
 import ssl
 from collections import defaultdict
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeVar
 
@@ -16,7 +16,7 @@ from clusterkit.aio.exchange import FAILURES, exchange, head_of
 from clusterkit.connections import CONNECT_TIMEOUT, LOOKUP_TIMED_OUT, is_open
 from clusterkit.forks import Process, close_inherited, disown_at_fork
 from clusterkit.helper_threads import HelperCall, HelperThreads, Resolver
-from clusterkit.messages import Answer, NoAnswer, Request
+from clusterkit.messages import Answer, NoAnswer, Request, authorization
 
 T = TypeVar("T")
 
@@ -67,6 +67,10 @@ class Connections:
             raise result
         return result
 
+    async def read_token(self, timeout: float) -> str:
+        """Raises OSError, which includes a timeout, and ValueError."""
+        return await self._token(_Progress(), timeout)
+
     async def close(self) -> None:
         """Ends the requests that are under way, too."""
         for task in self._busy:
@@ -88,12 +92,13 @@ class Connections:
     async def _ask(self, address: Address, request: Request, progress: _Progress) -> Answer | NoAnswer:
         connection, is_reusable = None, False
         try:
-            head = head_of(address, self._access.is_over_tls(address), request, await self._headers(progress))
+            token = await self._token(progress)
+            head = head_of(address, self._access.is_over_tls(address), request, authorization(token))
             connection = self._take_idle(address) or await self._connect(address, progress)
             progress.sent = True
             body = bytes(request.body or b"")
             response, is_reusable = await exchange(connection.reader, connection.writer, head, body)
-            return response
+            return replace(response, token=token, token_file=self._access.token_file)
         except FAILURES as error:
             return NoAnswer(address, progress.sent, error)
         finally:
@@ -111,11 +116,11 @@ class Connections:
             self._drop(connection)
         return None
 
-    async def _headers(self, progress: _Progress) -> dict[str, str]:
-        if not self._access.has_token_file:
-            return self._access.headers()
-        read = self._files.start("token", self._access.headers)
-        return dict(await _result_of(read, progress, "reading the token's file timed out"))
+    async def _token(self, progress: _Progress, limit: float | None = None) -> str:
+        if self._access.token_file is None:
+            return self._access.token()
+        read = self._files.start("token", self._access.token)
+        return str(await _result_of(read, progress, "reading the token's file timed out", limit))
 
     async def _connect(self, address: Address, progress: _Progress) -> _Connection:
         context: ssl.SSLContext | None = None

@@ -117,7 +117,7 @@ class ShardedStore:
             context=context,
         )
         if isinstance(node_address, Client):
-            if access.uses_tls or access.headers():
+            if access.uses_tls or access.token():
                 raise ValueError("a client has its own credentials: give them there")
             nodes, access = node_address._nodes, node_address._calls.access
             node_address = str(nodes.addresses[0])
