@@ -32,7 +32,7 @@
     <!-- <advertise></advertise> -->
     <!-- Format of a node's ip in GET /cluster: host:port, or only :port for clients of the Go library (see docs/develop/from-go.md) (address, port). -->
     <!-- <ip_format>address</ip_format> -->
-    <!-- Accepted Host headers, against DNS rebinding; IP addresses, localhost and the name in advertise are always accepted; empty: all (comma-separated). Can be reloaded. -->
+    <!-- Further host names that clients without TLS or a token may use, such as a proxy's; addresses and the names of this node and its seeds always work (comma-separated). Can be reloaded. -->
     <!-- <allowed_hosts></allowed_hosts> -->
     <!-- PEM file with this node's certificate and any intermediate CAs; if set, clients must use TLS. Changed files take effect within a second. Can be reloaded. -->
     <!-- <tls_certificate></tls_certificate> -->
@@ -86,6 +86,10 @@
     <!-- <rejoin></rejoin> -->
     <!-- File with the secret that all nodes share. Nodes without it cannot join, and traffic between nodes is encrypted. 'clusterkit new secret' generates one. Can be reloaded. -->
     <!-- <secret_file></secret_file> -->
+    <!-- File with a token that has admin=write, with which a new node joins a cluster that has authentication enabled but no secret. -->
+    <!-- <join_token_file></join_token_file> -->
+    <!-- What machines other than the members' may do without a token in a new cluster: only use discovery, or everything. Change it later with 'clusterkit access' (protected, open). -->
+    <!-- <access>protected</access> -->
     <!-- Number of partitions; fixed when the cluster is created. Choose at least 10 per node, such as 1024 for production (1 to 65536). -->
     <!-- <partition_count>64</partition_count> -->
     <!-- Delay between the upgrade of the last node and the activation of new features; after that, no node can be downgraded (0s to 8760h). Can be reloaded. -->
@@ -278,7 +282,7 @@
     <!-- <scripts>false</scripts> -->
     <!-- With scripts: also allow script checks that are registered over HTTP. Anyone who may register a service can then run programs on this node. Can be reloaded. -->
     <!-- <registered_scripts>false</registered_scripts> -->
-    <!-- Hosts, IP addresses and networks (10.0.0.0/8) that checks may connect to; empty: all but link-local addresses (comma-separated). Can be reloaded. -->
+    <!-- Hosts, IP addresses and networks (10.0.0.0/8) that checks may connect to; empty: all but link-local addresses, and no loopback for checks that are registered from another machine (comma-separated). Can be reloaded. -->
     <!-- <targets></targets> -->
     <!-- PEM file with the CAs of services that use TLS; the system's CAs if not set. Can be reloaded. -->
     <!-- <authorities></authorities> -->

@@ -103,6 +103,8 @@ bool Joiner::tryAll() {
       else if (!reported_[seed].ends_with(hint))
         report(seed, nobody->reason + hint);
       if (nobody->mayBeOtherPort && !refusal_) refusal_ = reported_[seed];
+      if (nobody->isUntrusted && nobody->isNode && !refusal_)
+        refusal_ = "the join through " + seed + " failed: " + nobody->reason;
     }
     const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});

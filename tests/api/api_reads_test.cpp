@@ -272,7 +272,7 @@ TEST_F(ApiTest, StatusHasTheHashOfTheState) {
           R"("health":"degraded","feature_level":0},)"
           R"("last_sync":"2023-11-14T22:13:20.000000000Z","age_ms":0,"uptime_ms":3723400,)"
           R"("time":"2023-11-14T22:13:20.000000000Z","disk":{"free":7,"size":9,"full":false},)"
-          R"("plugins":[{"kind":"consensus",)"
+          R"("access":"open","unchecked_hosts":{"seen":[]},"plugins":[{"kind":"consensus",)"
           R"("id":"raft","instance":"","version":"1.0","file":"raft.so","state":"running"},{"kind":"sink",)"
           R"("id":"script","instance":"audit","version":"1.0","file":"script.so","state":"failed",)"
           R"("message":"no such command"}]})");

@@ -72,11 +72,11 @@ TEST_F(TemplatedConfig, TakesAnEmptyValueForTheDefaultUnlessTheKeyProtectsAccess
   EXPECT_THAT(
       refused,
       ElementsAre("node.id", "node.data_dir", "http.listen", "http.tls_certificate", "http.tls_key",
-                  "http.tls_authorities", "http.tls_clients", "cluster.secret_file", "plugins.consensus",
-                  "plugins.transport", "plugins.store", "sink.plugin", "sink.isolation", "service.address",
-                  "service.headers", "service.body", "service.tls", "service.any_certificate",
-                  "check.service", "check.check", "check.headers", "check.body", "check.tls",
-                  "check.any_certificate", "checks.authorities", "consul.tls"));
+                  "http.tls_authorities", "http.tls_clients", "cluster.secret_file",
+                  "cluster.join_token_file", "plugins.consensus", "plugins.transport", "plugins.store",
+                  "sink.plugin", "sink.isolation", "service.address", "service.headers", "service.body",
+                  "service.tls", "service.any_certificate", "check.service", "check.check", "check.headers",
+                  "check.body", "check.tls", "check.any_certificate", "checks.authorities", "consul.tls"));
   EXPECT_TRUE(load("[cluster]\npartition_count = \"\" ; unset\n").given.empty());
   EXPECT_THAT(refusal("[http]\nallowed_hosts = ,\n"), HasSubstr("empty list item"));
 }

@@ -25,6 +25,7 @@ class LaterCommands : public CommandScript {
     leaveAMarker();
     trackCopies();
     shareAnInstance();
+    renewAToken();
   }
 
  private:
@@ -277,6 +278,19 @@ class LaterCommands : public CommandScript {
                                .movedChecks = {{"heartbeat", now_}}}});
     runThrice(SetCheckStatuses{.node = node, .runs = {{"s", 9}, {"s", 7, true}}});
     runThrice(DeregisterService{node, "s", "shared", 8});
+    check.spec.id = "remote";
+    check.spec.kind = CheckKind::Tcp;
+    check.spec.target = "pod:80";
+    check.spec.timeout = 1s;
+    check.spec.origin = "*";
+    runThrice(RegisterService{{.node = node, .spec = {"remote", "r", "pod", 80, {}, {}}, .checks = {check}}});
+  }
+
+  void renewAToken() {
+    const std::vector<AccessRule> rules{{AccessArea::Nodes, AccessRight::Read}};
+    run(CreateToken{"renewed", std::string(kSecretHashBytes, 'a'), rules, 24h});
+    runThrice(CreateToken{"renewed", std::string(kSecretHashBytes, 'b'), rules, 24h, true, 1h});
+    runThrice(CreateCluster{*state().facts, fullSpec(9), 8, {}, true, true});
   }
 
   void splitAndReportInBatches() {

@@ -13,11 +13,11 @@ TEST(Exposure, IsNoMatterOnLoopback) {
 }
 
 TEST(Exposure, NamesAllThatIsToBeSet) {
-  EXPECT_EQ(
-      listeningAt("10.0.0.1").advice(),
-      "whoever reaches 10.0.0.1:8080 can read and change everything: set http.tls_certificate, then make "
-      "tokens and run 'clusterkit access close'; whoever reaches 10.0.0.1:9080 can speak for a node: set "
-      "cluster.secret_file");
+  EXPECT_EQ(listeningAt("10.0.0.1").advice(),
+            "whoever reaches port 8080 can read and change everything: set http.tls_certificate, then make "
+            "tokens and run 'clusterkit access close'; whoever reaches port 9080 can act as a member, with "
+            "full access: set "
+            "cluster.secret_file");
 }
 
 TEST(Exposure, NamesOnlyWhatIsLeft) {
@@ -26,18 +26,27 @@ TEST(Exposure, NamesOnlyWhatIsLeft) {
   node.tls = true;
   EXPECT_EQ(
       node.advice(),
-      "whoever reaches 0.0.0.0:8080 can read and change everything: make tokens and run 'clusterkit access "
+      "whoever reaches port 8080 can read and change everything: make tokens and run 'clusterkit access "
       "close'");
-  node.closed = true;
+  node.access = AccessMode::Closed;
   EXPECT_EQ(node.advice(), "");
   node.tls = false;
+  EXPECT_EQ(node.advice(), "port 8080 sends tokens and values in clear: set http.tls_certificate");
+}
+
+TEST(Exposure, AProtectedClusterOnlyNeedsASecret) {
+  Exposure node = listeningAt("0.0.0.0");
+  node.access = AccessMode::Protected;
   EXPECT_EQ(node.advice(),
-            "the API at 0.0.0.0:8080 sends tokens and values in clear: set http.tls_certificate");
+            "whoever reaches port 9080 can act as a member, with full access: set cluster.secret_file");
+  node.secret = true;
+  EXPECT_EQ(node.advice(), "");
 }
 
 TEST(Exposure, AsksForASecretAlsoWhenTheTransportHasCertificates) {
   Exposure node = listeningAt("0.0.0.0");
-  node.tls = node.closed = node.certificates = true;
+  node.tls = node.certificates = true;
+  node.access = AccessMode::Closed;
   EXPECT_EQ(node.advice(),
             "whoever reaches the API can change a member's record, and with a node's certificate can join: "
             "set cluster.secret_file");

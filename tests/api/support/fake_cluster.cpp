@@ -59,7 +59,9 @@ FakeCluster::FakeCluster(Start start, Answers answers)
   view.member = MemberId(1);
   view.httpAddress = "127.0.0.1:8001";
   if (start == Start::Empty) return;
-  apply(CreateCluster{facts(), specOf(1)});
+  const bool isNew = start == Start::NewCluster;
+  apply(
+      CreateCluster{.facts = facts(), .firstNode = specOf(1), .accessProtected = isNew, .checksHost = isNew});
   for (std::uint64_t number : {2u, 3u}) {
     apply(AddNode{specOf(number), stamp()});
     apply(SetNodeStatus{MemberId(number), 0, NodeStatus::Active, stamp(), {}, Epoch()});

@@ -24,7 +24,8 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
  public:
   // ThreeNodes: node-1 (member 1, leader), node-2 (member 2), node-3 (member 3, learner); 4 partitions, 2
   // copies; the last 200 events.
-  enum class Start { Empty, ThreeNodes };
+  // NewCluster has the same nodes, and is protected and checks Host. Call upgrade() before anything else.
+  enum class Start { Empty, ThreeNodes, NewCluster };
   // AtOnce: before the call returns; holdBack() then holds nothing.
   enum class Answers { OnItsThread, AtOnce };
   explicit FakeCluster(Start start = Start::ThreeNodes, Answers answers = Answers::OnItsThread);

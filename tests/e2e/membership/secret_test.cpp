@@ -64,6 +64,7 @@ TEST_F(Secret, LetsInOnlyWhoKnowsIt) {
   EXPECT_TRUE(says(founder, "node_refused address=" + other.address() + " reason=\"it has another secret"));
   for (const TestNode* stranger : {&without, &other}) {
     EXPECT_EQ(stranger->get("/ready").status, 503);
+    EXPECT_TRUE(eventually([&] { return warns(*stranger, "secret"); })) << stranger->get("/ready").body;
     EXPECT_EQ(founder.status(stranger->id()), "");
   }
 
@@ -84,6 +85,28 @@ TEST_F(Secret, LetsANodeJoinWhileAccessIsClosed) {
   const TestNode& newcomer = cluster.addStarted();
   EXPECT_TRUE(eventually([&] { return newcomer.ready(); })) << newcomer.log();
   EXPECT_EQ(newcomer.get("/cluster").status, 401) << "it is closed there, too";
+}
+
+TEST_F(Secret, WithoutOneAJoinNeedsAnAdministratorsTokenWhileAccessIsClosed) {
+  TestCluster cluster;
+  TestNode& founder = cluster.addStarted();
+  ASSERT_TRUE(eventually([&] { return founder.ready(); }));
+  const HttpAnswer made =
+      founder.send({.method = "PUT", .target = "/v1/tokens/root", .body = R"({"rules":["admin=write"]})"});
+  const std::size_t begin = made.body.find("ck.root.");
+  const std::string token = made.body.substr(begin, made.body.find('"', begin) - begin);
+  ASSERT_EQ(founder.send({.method = "POST", .target = "/v1/access/close"}).status, 200);
+  TestNode& newcomer = cluster.addStarted();
+  ASSERT_TRUE(eventually([&] { return warns(newcomer, "cluster.join_token_file"); })) << newcomer.log();
+  newcomer.stop();
+  const auto file = directory_.write("root.token", token + "\n");
+  newcomer.set("cluster.join_token_file", file.string());
+  newcomer.start();
+  ASSERT_TRUE(eventually([&] { return newcomer.ready(); })) << newcomer.log();
+  newcomer.stop();
+  std::filesystem::remove(file);
+  newcomer.start();
+  EXPECT_TRUE(eventually([&] { return newcomer.ready(); })) << "a member needs no token\n" << newcomer.log();
 }
 
 TEST_F(Secret, IsCheckedWithoutMakingAKey) {

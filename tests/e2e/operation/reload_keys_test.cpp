@@ -30,6 +30,7 @@ const std::map<std::string, std::string> kValues = {
     {"cluster.name", "another"},
     {"cluster.seeds", "127.0.0.1:1"},
     {"cluster.rejoin", "127.0.0.1:1"},
+    {"cluster.join_token_file", "admin.token"},
     {"cluster.max_voters", "7"},
     {"plugins.store", "memory"},
     {"plugins.transport", "inproc"},

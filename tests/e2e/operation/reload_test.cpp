@@ -125,13 +125,13 @@ TEST_F(Reload, WhatIsWrongAnywhereChangesNothing) {
   for (const auto& [key, mistake] : mistakes) {
     const auto before = node.setting(key);
     node.set("node.zone", "b");
-    node.set("http.allowed_hosts", "elsewhere");
+    node.set("http.allowed_hosts", "cluster.example");
     node.set(key, mistake.first);
     const HttpAnswer response = reload(node);
     EXPECT_EQ(response.status, 400) << response.body;
     EXPECT_THAT(response.body, HasSubstr(mistake.second));
     EXPECT_EQ(text(node.json("/v1/nodes/node-1"), "zone"), "") << key;
-    EXPECT_EQ(node.get("http://cluster.example/health").status, 200) << key;
+    EXPECT_EQ(node.get("http://cluster.example/cluster").status, 403) << key;
     before ? node.set(key, *before) : node.unset(key);
   }
   ASSERT_EQ(node.put("k", "v").status, 200);
@@ -145,12 +145,9 @@ TEST_F(Reload, LimitsOfTheHttpApiCountFromTheNextRequestOn) {
   const std::map<std::string, std::pair<std::string, HttpRequest>> limits = {
       {"http.max_target_size", {"256B", {.target = "/health?" + longText}}},
       {"http.max_header_size", {"1KiB", {.target = "/health", .headers = {{"X-Long", longText}}}}},
-      {"http.max_body_size", {"1KiB", {.method = "PUT", .target = "/v1/kv/long", .body = longText}}},
-      {"http.allowed_hosts", {"cluster.example", {.target = "http://other.example/health"}}}};
-  const std::map<std::string, int> refusals = {{"http.max_target_size", 414},
-                                               {"http.max_header_size", 431},
-                                               {"http.max_body_size", 413},
-                                               {"http.allowed_hosts", 403}};
+      {"http.max_body_size", {"1KiB", {.method = "PUT", .target = "/v1/kv/long", .body = longText}}}};
+  const std::map<std::string, int> refusals = {
+      {"http.max_target_size", 414}, {"http.max_header_size", 431}, {"http.max_body_size", 413}};
   for (const auto& [key, limit] : limits) {
     const int before = statusOf(limit.second);
     EXPECT_NE(before, refusals.at(key));
@@ -160,6 +157,10 @@ TEST_F(Reload, LimitsOfTheHttpApiCountFromTheNextRequestOn) {
     EXPECT_EQ(reload(node).status, 200);
     EXPECT_EQ(statusOf(limit.second), before) << key;
   }
+  EXPECT_EQ(statusOf({.target = "http://cluster.example/cluster"}), 403);
+  change(node, {{"http.allowed_hosts", "cluster.example"}});
+  EXPECT_EQ(statusOf({.target = "http://cluster.example/cluster"}), 200);
+  EXPECT_EQ(statusOf({.target = "http://other.example/cluster"}), 403);
 }
 
 TEST_F(Reload, ANodeThatWaitsForAWrongSeedJoinsByTheRightOne) {

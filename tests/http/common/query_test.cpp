@@ -71,17 +71,24 @@ Request from(Method method, const std::string& host, const std::string& origin) 
   return request;
 }
 
-TEST(OriginCheck, ListedHostsAddressesAndLocalhostPass) {
-  const std::vector<std::string> allowed{"db.example.com"};
-  for (const char* host : {"db.example.com:8080", "DB.example.com", "127.0.0.1:8080", "[::1]:8080",
-                           "localhost:1", "a.localhost"}) {
-    EXPECT_FALSE(checkOrigin(from(Method::get, host, ""), allowed)) << host;
-  }
+TEST(HostNames, AcceptsAddressesOwnNamesAndNamesThatCannotBePublic) {
+  const HostNames hosts{{"db.example.com"}, "clusterkit."};
   for (const char* host :
-       {"evil.example.com", "db.example.com.evil.org:8080", "notlocalhost", "127.0.0.1.evil.org"}) {
-    EXPECT_TRUE(checkOrigin(from(Method::get, host, ""), allowed)) << host;
-    EXPECT_FALSE(checkOrigin(from(Method::get, host, ""), {})) << "without a list every name passes";
-  }
+       {"db.example.com:8080", "DB.example.com.", "127.0.0.1:8080", "[::1]:8080", "[::ffff:10.0.0.1]",
+        "localhost:1", "a.localhost", "node-1:8080", "node-1.shop_default", "clusterkit.shop.svc:8080",
+        "clusterkit.shop.svc.cluster.local.", "clusterkit-0.clusterkit-nodes", "host.docker.internal",
+        "web.service.clusterkit", ""})
+    EXPECT_TRUE(hosts.accepts(host)) << host;
+  for (const char* host : {"evil.example.com", "db.example.com.evil.org:8080", "127.0.0.1.evil.org",
+                           "evil.org.", "EVIL.ORG", "localhost.evil.org", "a.svc.evil.org", "evil.xn--p1ai",
+                           "evil.notclusterkit", "evil.org..", "a.glocal"})
+    EXPECT_FALSE(hosts.accepts(host)) << host;
+}
+
+TEST(HostNames, APodsNameYieldsItsServiceAndNamespace) {
+  EXPECT_EQ(serviceOfPod("clusterkit-0.clusterkit-nodes.shop.svc"), "clusterkit.shop");
+  EXPECT_EQ(serviceOfPod("my-ck-12.my-ck-nodes.shop.svc.cluster.local"), "my-ck.shop");
+  for (const char* name : {"node-1", "db-1.eu.example.com", "10.0.0.1"}) EXPECT_EQ(serviceOfPod(name), "");
 }
 
 TEST(OriginCheck, ChangesFromOtherSitesAreRefused) {
@@ -101,7 +108,7 @@ TEST(OriginCheck, BehindAProxyThatChangesHostOnlyKnownNamesChangeSomething) {
   EXPECT_TRUE(checkOrigin(ofPage("http://rebound.example"), {}));
   EXPECT_TRUE(checkOrigin(ofPage("null"), {}));
   EXPECT_FALSE(checkOrigin(ofPage("http://10.0.0.1:8000"), {}));
-  EXPECT_FALSE(checkOrigin(ofPage("http://tools.example"), {"tools.example"}));
+  EXPECT_FALSE(checkOrigin(ofPage("http://tools.example"), {{"tools.example"}}));
 }
 
 // The host of such a target takes the place of Host. What either of them forbids stays forbidden.
@@ -111,10 +118,10 @@ TEST(OriginCheck, ATargetInAbsoluteFormOpensNothing) {
     request.authority = target;
     return request;
   };
-  const std::vector<std::string> allowed{"db.example.com"};
-  EXPECT_FALSE(checkOrigin(absolute(Method::get, "db.example.com", "127.0.0.1", ""), allowed));
-  EXPECT_TRUE(checkOrigin(absolute(Method::get, "evil.org", "127.0.0.1", ""), allowed));
-  EXPECT_TRUE(checkOrigin(absolute(Method::get, "127.0.0.1", "evil.org", ""), allowed));
+  const HostNames hosts{{"db.example.com"}};
+  EXPECT_EQ(hosts.unknownIn(absolute(Method::get, "db.example.com", "127.0.0.1", "")), "");
+  EXPECT_EQ(hosts.unknownIn(absolute(Method::get, "evil.org", "127.0.0.1", "")), "evil.org");
+  EXPECT_EQ(hosts.unknownIn(absolute(Method::get, "127.0.0.1", "evil.org", "")), "evil.org");
   EXPECT_FALSE(checkOrigin(absolute(Method::put, "a:1", "a:1", "http://a:1"), {}));
   EXPECT_TRUE(checkOrigin(absolute(Method::put, "evil.org", "a:1", "http://evil.org"), {}));
   EXPECT_TRUE(checkOrigin(absolute(Method::put, "a:1", "evil.org", "http://evil.org"), {}));

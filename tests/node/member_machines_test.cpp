@@ -1,0 +1,96 @@
+#include "node/member_machines.hpp"
+
+#include <gtest/gtest.h>
+
+#include "cluster/apply/state_fixture.hpp"
+#include "support/held_workers.hpp"
+#include "support/simulated_loop.hpp"
+
+namespace clusterkit {
+namespace {
+
+using http::Machine;
+
+class MemberMachinesTest : public StateFixture {
+ protected:
+  static NodeSpec at(int number, const std::string& host) {
+    NodeSpec spec = nodeSpec(number);
+    spec.version = versionWithLevel("1.0.0", kNewestLevel);
+    spec.httpAddress = host + ":8080";
+    spec.transportAddress = host + ":9080";
+    return spec;
+  }
+  void apply(CommandBody command) {
+    ASSERT_TRUE(run(std::move(command)).applied());
+    machines_.onState(state(), {});
+  }
+  void createWithPod() {
+    names_["pod"] = "10.0.0.2";
+    apply(CreateCluster{clusterFacts(), at(1, "[fd00:0::1]"), kNewestLevel, {}, true, true});
+    apply(AddNode{at(2, "pod"), now_});
+  }
+  void passSeconds(int seconds) {
+    for (; seconds > 0; --seconds) {
+      workers_.runAll();
+      scheduler_.runFor(1s);
+    }
+  }
+
+  Scheduler scheduler_{1};
+  SimulatedLoop loop_{scheduler_};
+  test::HeldWorkers workers_;
+  std::map<std::string, std::string> names_;
+  int lookups_ = 0;
+  MemberMachines machines_{loop_, workers_, {{"10.0.0.7", 8080}}, [this](const std::string& host) {
+                             ++lookups_;
+                             return names_.contains(host) ? std::vector{names_[host]}
+                                                          : std::vector<std::string>();
+                           }};
+};
+
+TEST_F(MemberMachinesTest, SeedsCountUntilTheMembersAreKnown) {
+  EXPECT_EQ(machines_.machineOf("::ffff:10.0.0.7"), Machine::Member);
+  createWithPod();
+  EXPECT_EQ(machines_.machineOf("fd00::1"), Machine::Member);
+  EXPECT_EQ(machines_.machineOf("10.0.0.2"), Machine::Unknown);
+  passSeconds(1);
+  EXPECT_EQ(machines_.machineOf("10.0.0.2"), Machine::Member);
+  EXPECT_EQ(machines_.machineOf("10.0.0.7"), Machine::Stranger);
+}
+
+TEST_F(MemberMachinesTest, FollowsANameServerThatLearnsAnAddressLate) {
+  createWithPod();
+  passSeconds(5);
+  names_["pod"] = "10.0.0.3";
+  passSeconds(5);
+  EXPECT_EQ(machines_.machineOf("10.0.0.3"), Machine::Member);
+  EXPECT_EQ(machines_.machineOf("10.0.0.2"), Machine::Stranger);
+}
+
+TEST_F(MemberMachinesTest, OnlyALiveMemberKeepsItsAddressWithoutAName) {
+  createWithPod();
+  passSeconds(1);
+  names_.clear();
+  passSeconds(100);
+  EXPECT_EQ(machines_.machineOf("10.0.0.2"), Machine::Member);
+  const NodeRecord& pod = *state().findNode(at(2, "pod").member);
+  apply(SetNodeStatus{pod.spec.member, pod.incarnation, NodeStatus::Down, now_, {}, state().mapEpoch()});
+  passSeconds(2);
+  EXPECT_EQ(machines_.machineOf("10.0.0.2"), Machine::Stranger);
+}
+
+TEST_F(MemberMachinesTest, LooksUpOnceAMinuteAndStopsWithTheProtection) {
+  createWithPod();
+  passSeconds(200);
+  lookups_ = 0;
+  passSeconds(600);
+  EXPECT_NEAR(lookups_, 10, 1);
+  apply(SetAccess{false});
+  passSeconds(1);
+  lookups_ = 0;
+  passSeconds(600);
+  EXPECT_EQ(lookups_, 0);
+}
+
+}  // namespace
+}  // namespace clusterkit
