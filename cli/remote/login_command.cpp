@@ -1,5 +1,6 @@
-// `clusterkit login` and `clusterkit logout`: save and remove the token for a node.
+// `clusterkit login` and `clusterkit logout`: save and remove the token for a node and its cluster.
 
+#include <chrono>
 #include <istream>
 #include <ostream>
 
@@ -9,6 +10,7 @@
 #include "cli/common/node_access.hpp"
 #include "cli/output/printable.hpp"
 #include "http/client/checked_access.hpp"
+#include "http/common/client_headers.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -30,10 +32,37 @@ std::vector<std::string> keptAs(const Session& session) {
   return all;
 }
 
+// Asks without the token. Behind a tunnel or a published port, a member's address may lead to another host.
+bool belongsToCluster(const std::string& member, const std::string& cluster, http::ClientAccess access) try {
+  constexpr std::chrono::seconds kTimeout{1};
+  access.token.clear();
+  http::HttpClient client(member, {kTimeout, kTimeout, 2 * kTimeout}, nullptr,
+                          std::make_shared<const http::ClientAccess>(std::move(access)));
+  const http::ClientAnswer response = client.get("/ready");
+  const std::string* id = response.headers.find(http::kClusterHeader);
+  return id != nullptr && *id == cluster;
+} catch (const http::ClientError&) {
+  return false;  // The user can log in there later.
+}
+
+// Returns the login names of the members that `self` lists, and that this machine reaches at their addresses.
+std::vector<std::string> reachableMembers(const http::HttpClient& client, const http::ClientAnswer& self) {
+  const std::string* cluster = self.headers.find(http::kClusterHeader);
+  const std::string* listed = self.headers.find(http::kMembersHeader);
+  if (cluster == nullptr || listed == nullptr) return {};
+  http::ClientAccess access = *client.access();
+  access.memory = nullptr;
+  std::vector<std::string> members;
+  for (const std::string& member : splitTrimmed(*listed, ','))
+    if (!member.contains('/') && http::isAddress(member) && belongsToCluster(member, *cluster, access))
+      members.push_back(loginAddress(member, &access));
+  return members;
+}
+
 }  // namespace
 
 // Reads the token from the input, without an echo at a terminal. Asks the node whose token it is, and saves
-// it.
+// it for the given addresses and the cluster's members.
 void login(const Session& session, const Arguments&) {
   const auto known = session.client.access();
   Request request{.address = session.client.address(), .access = known ? *known : http::ClientAccess{}};
@@ -41,10 +70,13 @@ void login(const Session& session, const Arguments&) {
   request.access.token = readToken(session);
   if (request.access.token.empty()) throw UsageError("login: there is no token on standard input");
   const auto client = clientFor(request.address, accessOf(request, Logins({})));
-  const std::string body = checked(client->get("/v1/access/self"), "tokens");
+  const http::ClientAnswer self = client->get("/v1/access/self", {{http::kMembersHeader, "true"}});
+  const std::string body = checked(self, "tokens");
   const std::string done = "logged in at " + session.client.address() + " as " + cell(answerIn(body), "by");
-  for (const std::string& address : keptAs(session))
-    Logins::ofUser(variableOfProcess).keep(address, request.access.token);
+  const Logins logins = Logins::ofUser(variableOfProcess);
+  const std::vector<std::string> given = keptAs(session);
+  for (const std::string& address : given) logins.keep(address, request.access.token);
+  logins.share(given.front(), reachableMembers(*client, self));
   session.output == Output::Json ? session.out.json(body) : session.out.line(done);
 }
 

@@ -6,6 +6,7 @@
 
 #include "cli/common/node_access.hpp"
 #include "cli/invocation.hpp"
+#include "http/common/client_headers.hpp"
 #include "http/support/answering_server.hpp"
 #include "support/temp_dir.hpp"
 
@@ -26,9 +27,13 @@ class Login : public testing::Test {
   ~Login() override { ::unsetenv("XDG_CONFIG_HOME"); }
 
   std::string run(const std::string& command, const std::string& typed = "") const {
+    return runAt(node_.address(), command, typed);
+  }
+  static std::string runAt(const std::string& address, const std::string& command,
+                           const std::string& typed = "") {
     std::istringstream in(typed);
     std::ostringstream out;
-    http::HttpClient client(node_.address());
+    http::HttpClient client(address);
     try {
       const Invocation call = invocationOf({command});
       Printer printer(out);
@@ -59,6 +64,25 @@ TEST_F(Login, IsForTheCommandsThatFollow) {
   EXPECT_EQ(run("logout"), "logged out at " + node_.address() + "\n");
   EXPECT_EQ(tokenFile(node_.address()), "");
   EXPECT_THAT(run("logout"), HasSubstr("there was no login"));
+}
+
+TEST_F(Login, ServesTheMembersThatProveToBeOfItsCluster) {
+  const auto inCluster = [](const std::string& id) {
+    return [id](const http::Request&) { return http::jsonResponse("{}").with(http::kClusterHeader, id); };
+  };
+  const http::test::AnsweringServer member(inCluster("00000000000000a1")),
+      other(inCluster("00000000000000b2"));
+  const std::string listed = member.address() + "," + other.address() + ",127.0.0.1:1";
+  const http::test::AnsweringServer local([&listed](const http::Request& request) {
+    return self(request).with(http::kClusterHeader, "00000000000000a1").with(http::kMembersHeader, listed);
+  });
+  runAt(local.address(), "login", "ck.ann.secret\n");
+  EXPECT_EQ(test::readFile(tokenFile(member.address())), "ck.ann.secret\n");
+  EXPECT_EQ(tokenFile(other.address()), "");
+  EXPECT_EQ(tokenFile("127.0.0.1:1"), "");
+  EXPECT_EQ(http::test::shownBy(other.asked().at(0)), "");
+  runAt(member.address(), "logout");
+  EXPECT_TRUE(std::filesystem::is_empty(home_.path() / "clusterkit"));
 }
 
 TEST_F(Login, KeepsNoTokenThatTheNodeRefuses) {
