@@ -13,7 +13,7 @@ namespace clusterkit {
 namespace {
 
 struct Node {
-  explicit Node(http::IpFormat ipFormat = http::IpFormat::Address) : api(backends, {}, ipFormat) {
+  explicit Node(http::IpFormat ipFormat = http::IpFormat::Address) : api(backends, ipFormat) {
     api.attach(server);
     server.start();
   }

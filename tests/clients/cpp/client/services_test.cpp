@@ -16,7 +16,7 @@ TEST(ServicesClient, RegistersEveryOptionOfACheck) {
   http::test::FakeCluster cluster;
   cluster.upgrade();
   http::test::FakeBackends backends{cluster};
-  http::Api api{backends, {}, http::IpFormat::Address};
+  http::Api api{backends};
   http::HttpServer server{http::test::onFreePort(), {&api}};
   api.attach(server);
   server.start();
