@@ -10,16 +10,16 @@ namespace {
 constexpr std::size_t kMinMaskedBytes = 4;
 
 // Returns how many bytes at the start of `text` spell `secret`, or 0.
-std::size_t spelledLength(std::string_view text, std::string_view secret) {
+std::size_t spelledLength(std::string_view text, std::string_view secret, bool isCut) {
   std::size_t length = 0, matched = 0;
   for (; length < text.size() && matched < secret.size(); ++length) {
     const char c = text[length];
     if (c == secret[matched])
       ++matched;
-    else if (matched == 0 || (c != '\'' && c != '"' && c != '\\'))
+    else if (matched == 0 || !std::string_view("'\"\\\r\n").contains(c))
       return 0;
   }
-  return matched < kMinMaskedBytes ? 0 : length;
+  return (isCut ? secret.size() : matched) < kMinMaskedBytes ? 0 : length;
 }
 
 }  // namespace
@@ -41,11 +41,19 @@ std::vector<std::string> wordsOfSecrets(const std::vector<std::string>& secrets)
 }
 
 std::string maskSecrets(std::string_view text, const std::vector<std::string>& secrets) {
+  return maskExcerpt({{}, text}, secrets);
+}
+
+std::string maskExcerpt(const Excerpt& excerpt, const std::vector<std::string>& secrets) {
+  if (secrets.empty()) return std::string(excerpt.text);
+  const std::string joined = std::string(excerpt.before).append(excerpt.text);
+  const std::string_view text = joined;
   std::string masked;
   std::size_t hiddenUntil = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     for (const std::string& secret : secrets)
-      hiddenUntil = std::max(hiddenUntil, at + spelledLength(text.substr(at), secret));
+      hiddenUntil = std::max(hiddenUntil, at + spelledLength(text.substr(at), secret, excerpt.isCut));
+    if (at < excerpt.before.size()) continue;
     if (at >= hiddenUntil)
       masked += text[at];
     else if (!masked.ends_with("***"))

@@ -1,6 +1,6 @@
-// Hides secrets in the output of another program, before that output becomes part of an error. The functions
-// are pure. They ignore a secret of fewer than four bytes: it would match ordinary text, and the remaining
-// letters of that text would reveal it.
+// Hides secrets in the output of another program, before that output is logged or becomes part of an error.
+// The functions are pure. They ignore a secret of fewer than four bytes: it would match ordinary text, and the
+// remaining letters of that text would reveal it.
 #pragma once
 
 #include <string>
@@ -16,7 +16,15 @@ std::vector<std::string> splitSecrets(const std::vector<std::string>& secrets, s
 std::vector<std::string> wordsOfSecrets(const std::vector<std::string>& secrets);
 
 // Returns `text` with "***" in place of each of the `secrets`. The text may end within a secret, and may have
-// the additional quotes and backslashes with which a shell or JSON escapes it.
+// the additional quotes and backslashes with which a shell or JSON escapes it, or line breaks.
 std::string maskSecrets(std::string_view text, const std::vector<std::string>& secrets);
+
+// An Excerpt is a part of a longer output, so a secret may cross both of its ends.
+struct Excerpt {
+  std::string_view before;  // This output precedes the text, and is not returned.
+  std::string_view text;
+  bool isCut = false;  // The text ends at a limit, so even the first byte of a secret is masked there.
+};
+std::string maskExcerpt(const Excerpt& excerpt, const std::vector<std::string>& secrets);
 
 }  // namespace clusterkit

@@ -23,7 +23,7 @@ void PerEventRunner::cancel() {
 Verdict PerEventRunner::deliverBatch(SinkBatch& batch) try {
   const Event& event = batch.events.front();
   if (cancelled_) return retry("the sink is stopping");
-  OutputLog output(host_, settings_.name, settings_.maxOutput, settings_.damper.get());
+  OutputLog output(host_, settings_.name, settings_.maxOutput, settings_.damper.get(), settings_.secrets);
   output.begin(event.seq());
   const Launch launch{settings_.file, settings_.arguments, environmentOf(settings_, &event),
                       settings_.directory};
@@ -40,7 +40,7 @@ Verdict PerEventRunner::deliverBatch(SinkBatch& batch) try {
   const ExitStatus status = *exit;
   if (ended == Ended::byItself && status.kind == ExitStatus::Kind::code && status.number == 0) return ack();
   const bool showsOutput = settings_.maxOutput != 0 || isPartitionCall(event);
-  const std::string lastLine = showsOutput ? output.lastLine(settings_.secrets) : "";
+  const std::string lastLine = showsOutput ? output.lastLine() : "";
   const std::string reason = describeFailure(status, settings_.file, lastLine);
   if (ended == Ended::byDeadline) return retry("deadline exceeded, " + reason);
   return verdictOf(status, reason);

@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "file_check.hpp"
-#include "os/secret_mask.hpp"
+#include "os/script_secrets.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -57,20 +57,6 @@ std::map<std::string, std::string> variables(const std::vector<std::string>& lis
   return out;
 }
 
-// An error cites one line of output, and a shell may escape line ends and tabs. So each line of a
-// value is a secret of its own. An absolute path is masked only as a whole, because its words, such as
-// "clusterkit" or "local", also occur in ordinary messages.
-std::vector<std::string> secretsOf(const std::map<std::string, std::string>& environment) {
-  std::vector<std::string> secrets;
-  for (const auto& [name, value] : environment) {
-    const std::vector<std::string> lines = splitSecrets({value}, "\r\n\t");
-    secrets.insert(secrets.end(), lines.begin(), lines.end());
-    if (value.starts_with('/')) continue;
-    for (std::string& word : wordsOfSecrets(lines)) secrets.push_back(std::move(word));
-  }
-  return secrets;
-}
-
 std::string workingDirectory(const Config& config) {
   if (!config.has("directory")) return config.dataDir();
   const auto path = std::filesystem::absolute(config.str("directory"));
@@ -92,7 +78,7 @@ void readProcessOptions(const Config& config, const std::string& mode, Settings&
   checkExecutable("command", s.file);
   s.arguments = config.list("args");
   s.environment = variables(config.list("env"));
-  s.secrets = secretsOf(s.environment);
+  s.secrets = secretsOfScript(s.arguments, s.environment);
   s.directory = workingDirectory(config);
   s.killAfter = config.duration("kill_after");
 }

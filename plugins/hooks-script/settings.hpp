@@ -31,7 +31,7 @@ struct Settings {
   // per-event and stream
   std::vector<std::string> arguments;
   std::map<std::string, std::string> environment;  // added to what every script gets
-  std::vector<std::string> secrets;                // These parts of its values are masked in errors.
+  std::vector<std::string> secrets;                // These parts of both are masked in the output.
   std::string directory;
   std::chrono::nanoseconds killAfter{};
 

@@ -8,6 +8,7 @@
 
 #include "ack_line.hpp"
 #include "environment.hpp"
+#include "os/secret_mask.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -24,7 +25,7 @@ Launch launchOf(const Settings& settings) {
 StreamChild::StreamChild(Host host, const Settings& settings, StreamLedger ledger)
     : host_(host),
       settings_(settings),
-      output_(host, settings.name, settings.maxOutput, settings.damper.get()),
+      output_(host, settings.name, settings.maxOutput, settings.damper.get(), settings.secrets),
       process_(host, launchOf(settings), output_),
       ledger_(std::move(ledger)) {
   // A new thread takes over this one's mask; signals of the process are none of its business.
@@ -94,7 +95,7 @@ void StreamChild::serve() noexcept {
   try {
     run();
     const auto& status = process_.exit();
-    const std::string lastLine = settings_.maxOutput != 0 ? output_.lastLine(settings_.secrets) : "";
+    const std::string lastLine = settings_.maxOutput != 0 ? output_.lastLine() : "";
     reason_ = status ? "the script ended, " + describeFailure(*status, settings_.file, lastLine)
                      : "the script hangs";
   } catch (...) {
@@ -141,7 +142,7 @@ void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
   if (!position) {
     const bool late = !refusal_.empty();
     lock.unlock();
-    if (!late) ignoreLine(piece.text);
+    if (!late) ignoreLine(piece);
     return;
   }
   for (Waiter* waiter : waiters_) {
@@ -156,13 +157,17 @@ void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
   badInARow_ = 0;
 }
 
-void StreamChild::ignoreLine(std::string_view line) {
+void StreamChild::ignoreLine(const LineSplitter::Piece& piece) {
   ++badInARow_;
   if (!std::has_single_bit(++badLines_)) return;  // the 1st, 2nd, 4th, 8th...
   constexpr std::size_t kShown = 200;
+  // A later piece of a long line may begin within a secret.
+  const std::string line =
+      piece.startsLine ? maskExcerpt({{}, piece.text, !piece.whole}, settings_.secrets).substr(0, kShown)
+                       : "...";
   host_.log(CK_LOG_WARN, "script_answer_ignored",
             {{"script", settings_.name},
-             {"line", line.substr(0, kShown)},
+             {"line", line},
              {"ignored", badLines_},
              {"allowed", "SEQ | ok SEQ | retry SEQ [text] | reject SEQ [text], of an event that waits"}});
 }

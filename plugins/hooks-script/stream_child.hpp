@@ -62,7 +62,7 @@ class StreamChild {
   void takeOutbox();
   void readAcks();
   void onAckLine(const LineSplitter::Piece& piece);
-  void ignoreLine(std::string_view line);
+  void ignoreLine(const LineSplitter::Piece& piece);
   std::uint64_t nextDeadline() const;
   std::optional<std::uint64_t> checkDeadlines();  // returns an event at which the script hangs
   void end(std::chrono::nanoseconds grace, const std::string& why);

@@ -1,5 +1,7 @@
 #include "consul/wire/check_definition.hpp"
 
+#include "services/spec/check_target.hpp"
+
 namespace clusterkit::consul {
 namespace {
 
@@ -16,8 +18,8 @@ void writeTarget(JsonText& json, const CheckSpec& spec) {
     case CheckKind::Tcp: json.field("TCP", spec.target).flag("TCPUseTLS", spec.tls); break;
     case CheckKind::Grpc: json.field("GRPC", spec.target).flag("GRPCUseTLS", spec.tls); break;
     case CheckKind::Script:
-      json.key("ScriptArgs").beginArray().string(spec.target);
-      for (const std::string& argument : spec.arguments) json.string(argument);
+      json.key("ScriptArgs").beginArray().string(shownTarget(spec));
+      if (!spec.arguments.empty()) json.string("***");
       json.endArray();
       break;
     case CheckKind::Http:

@@ -7,6 +7,7 @@
 #include "os/waits.hpp"
 #include "runtime/timer.hpp"
 #include "services/checks/probe.hpp"
+#include "services/spec/check_target.hpp"
 
 namespace clusterkit {
 namespace {
@@ -37,7 +38,7 @@ class ScriptProbe final : public CheckProbe {
         if (const auto result = run_->result()) end(*result);
       }));
     } catch (const std::system_error& error) {
-      end(missedRun(check_.target + ": " + error.what()));
+      end(missedRun(shownTarget(check_) + ": " + error.what()));
     }
   }
 
@@ -46,8 +47,8 @@ class ScriptProbe final : public CheckProbe {
       return failedRun("a process of the run before, in session " + std::to_string(inTheWay_) +
                        ", cannot be killed");
     if (!run_) return failedRun("the run before is still starting");
-    return run_->result().value_or(
-        failedRun("still running after " + timeoutText(check_) + ": " + run_->said()));
+    if (auto result = run_->result()) return *std::move(result);
+    return failedRun("still running after " + timeoutText(check_) + ": " + run_->said());
   }
 
   void letGo() {

@@ -16,9 +16,12 @@
 
 #include "os/exit_status.hpp"
 #include "os/line_ends.hpp"
+#include "os/script_secrets.hpp"
+#include "os/secret_mask.hpp"
 #include "os/spawn.hpp"
 #include "os/waits.hpp"
 #include "services/checks/shortage.hpp"
+#include "services/spec/check_target.hpp"
 
 namespace clusterkit {
 namespace {
@@ -50,7 +53,7 @@ void ScriptRun::execute(const CheckSpec& check, Task hasResult) {
   try {
     found = runToItsEnd(check);
   } catch (const std::system_error& error) {
-    const std::string problem = check.target + ": " + error.what();
+    const std::string problem = shownTarget(check) + ": " + error.what();
     const int code = error.code().value();
     found = isShortage(code) || code == ESRCH ? missedRun(problem) : failedRun(problem);
   }
@@ -66,6 +69,11 @@ void ScriptRun::execute(const CheckSpec& check, Task hasResult) {
 
 // Returns nothing if the run was cancelled.
 std::optional<CheckResult> ScriptRun::runToItsEnd(const CheckSpec& check) {
+  {
+    std::vector<std::string> secrets = secretsOfScript(check.arguments);
+    const std::lock_guard lock(mutex_);
+    secrets_ = std::move(secrets);
+  }
   Pipe output = makePipe();
   setNonBlocking(output.read);
   const std::vector<int> streams = {SpawnPlan::kNoInput, output.write.get(), output.write.get()};
@@ -122,7 +130,7 @@ std::optional<CheckResult> ScriptRun::result() const {
 
 std::string ScriptRun::said() const {
   const std::lock_guard lock(mutex_);
-  return said_;
+  return maskExcerpt({{}, said_, said_.size() == kMaxCheckOutput}, secrets_);
 }
 
 // The probes have cancelled their runs.

@@ -33,7 +33,7 @@ class ScriptRun {
 
   // Returns nothing until the program has ended, or has failed to start.
   std::optional<CheckResult> result() const;
-  std::string said() const;                   // Returns the output so far.
+  std::string said() const;                   // Returns the output so far, with its secrets masked.
   pid_t process() const { return process_; }  // Returns 0 until the program has started.
 
  private:
@@ -46,7 +46,8 @@ class ScriptRun {
   std::unique_ptr<ChildProcess> child_;  // Only the run's own thread uses it.
   std::promise<void> signal_;
   const std::future<void> signalled_ = signal_.get_future();
-  mutable std::mutex mutex_;  // This guards said_ and result_.
+  mutable std::mutex mutex_;  // This guards the members below.
+  std::vector<std::string> secrets_;
   std::string said_;
   std::optional<CheckResult> result_;
 };

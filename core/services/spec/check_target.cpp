@@ -61,7 +61,10 @@ std::string shownUrl(std::string_view url) {
 }
 
 std::string shownTarget(const CheckSpec& check) {
-  return check.kind == CheckKind::Script ? check.target : shownUrl(check.target);
+  if (check.kind != CheckKind::Script) return shownUrl(check.target);
+  // A client may have sent a whole command in place of the program's path.
+  const std::size_t option = check.target.find(" -");
+  return option == std::string::npos ? check.target : check.target.substr(0, option) + " ***";
 }
 
 bool hasHiddenParts(const CheckSpec& check) {

@@ -86,6 +86,31 @@ TEST(Output, ALongLineBecomesSeveral) {
   EXPECT_THAT(sink->lines(), ElementsAre(std::string(4096, 'x'), std::string(904, 'x'), "next"));
 }
 
+TEST(Output, ShowsNoSecretOfTheEnvironmentOrTheArguments) {
+  const auto sink = ScriptUnderTest::shell("echo \"$V on $PORT: $*\"; echo $V >&2\n",
+                                           {{"env", "V=s3cr3t,PORT=6379"}, {"args", "-a,sesame"}});
+  EXPECT_EQ(sink->deliver().status, CK_OK);
+  EXPECT_THAT(sink->lines(), testing::UnorderedElementsAre("*** on 6379: -a ***", "***"));
+}
+
+TEST(Output, ShowsNoPartOfASecretThatSpansTwoLines) {
+  const auto sink = ScriptUnderTest::shell("printf '%4094s%s!\\n' '' $V; echo $V | fold -w 7; false\n",
+                                           {{"env", "V=s3cr3t-value"}});
+  EXPECT_THAT(sink->deliver().text, testing::EndsWith("exit code 1: ***"));
+  EXPECT_THAT(sink->lines(), ElementsAre(std::string(4094, ' ') + "***", "***!", "***", "***"));
+}
+
+TEST(Output, ShowsNoSecretOfAnInvalidResponse) {
+  const auto sink =
+      ScriptUnderTest::shell("read -r; printf '%198s%s\\n%1021s%s\\n7\\n' '' $V '' $V >&3; read -r",
+                             {{"mode", "stream"}, {"env", "V=s3cr3t-value"}});
+  EXPECT_EQ(sink->deliver().status, CK_OK);
+  std::vector<std::string> shown;
+  for (const LogLine& line : sink->log())
+    if (line.event == "script_answer_ignored") shown.push_back(line.fields.at("line"));
+  EXPECT_THAT(shown, ElementsAre(std::string(198, ' ') + "**", std::string(200, ' ')));
+}
+
 TEST(Output, EachEventHasItsOwnLimit) {
   const auto sink = ScriptUnderTest::shell("echo 0123456789; echo more\n", {{"max_output", "11"}});
   EXPECT_EQ(sink->deliver().status, CK_OK);

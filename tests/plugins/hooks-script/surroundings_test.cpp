@@ -23,22 +23,23 @@ TEST(Surroundings, TheEventIsOneLineOnStandardInput) {
 TEST(Surroundings, TheEnvironmentIsCleanButForTheEventAndWhatWasConfigured) {
   ::setenv("SECRET_OF_THE_NODE", "x", 1);
   ScriptUnderTest sink;
-  sink.create({{"command", "/usr/bin/env"}, {"env", "COLOUR=blue,LANG=de_DE.UTF-8"}});
+  sink.create({{"command", "/usr/bin/env"}, {"env", "COLOUR=red,LANG=de_DE.UTF-8"}});
   EXPECT_EQ(sink.deliver().status, CK_OK);
   const char* home = ::getenv("HOME");
   EXPECT_THAT(sink.lines(),
               UnorderedElementsAre(
                   "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-                  std::string("HOME=") + (home != nullptr ? home : "/"), "LANG=de_DE.UTF-8", "COLOUR=blue",
+                  std::string("HOME=") + (home != nullptr ? home : "/"), "LANG=de_DE.UTF-8", "COLOUR=red",
                   "CLUSTERKIT_SINK=contract", "CLUSTERKIT_EVENT_TYPE=node_join", "CLUSTERKIT_EVENT_SEQ=7",
                   "CLUSTERKIT_EVENT_SUBJECT=node-3", "CLUSTERKIT_EVENT_INDEX=70", "CLUSTERKIT_EVENT_EPOCH=3",
                   "CLUSTERKIT_EVENT_ATTEMPT=1", "CLUSTERKIT_EVENT_ID=00112233445566778899aabbccddeeff"));
 }
 
 TEST(Surroundings, ArgumentsReachTheScriptAsTheyAreWithoutAShell) {
-  const auto sink = ScriptUnderTest::shell("printf '%s\\n' \"$@\"\n", {{"args", "--x,$HOME `id` *,a;b"}});
+  const auto sink =
+      ScriptUnderTest::shell("printf '%s\\n' \"$@\" >seen\n", {{"args", "--x,$HOME `id` *,a;b"}});
   EXPECT_EQ(sink->deliver().status, CK_OK);
-  EXPECT_THAT(sink->lines(), ElementsAre("--x", "$HOME `id` *", "a;b"));
+  EXPECT_EQ(sink->read("seen"), "--x\n$HOME `id` *\na;b\n");
 }
 
 TEST(Surroundings, NoDescriptorIsInherited) {
