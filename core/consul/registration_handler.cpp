@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "api/common/caller_permissions.hpp"
+#include "api/common/check_origins.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/common/service_edit.hpp"
+#include "api/common/service_permissions.hpp"
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/wire/check_fields.hpp"
@@ -34,7 +37,9 @@ void addChange(http::Router& router, const std::string& path, const http::Endpoi
   };
   // A report renews the TTL of a check, on which sessions may depend.
   const bool urgent = path.starts_with("check/") && path.find("register") == std::string::npos;
-  http::RequiredAccess writes = http::RequiredAccess::write(AccessArea::Services);
+  http::RequiredAccess writes =
+      path == "maintenance" ? http::RequiredAccess::write(AccessArea::Services)
+                            : http::RequiredAccess::byHandler(AccessRight::Write, "services:{name}=write");
   if (urgent) writes = writes.withoutRateLimit();
   router.add({http::Method::put, "/v1/agent/" + path, writes, kAgentBytes, run, urgent});
   router.add({http::Method::get, "/v1/agent/" + path, writes, 0, run, urgent});
@@ -61,6 +66,16 @@ std::string withoutTtl(const ClusterState& state, const NodeId& node, const std:
   const std::string gone =
       findCheck(state, node, check) == nullptr ? "Unknown check ID \"" + check + "\": " : "";
   return gone + "CheckID \"" + check + "\" does not have associated TTL";
+}
+
+// An empty `id` attaches the check to the node. Also throws if there is no such instance.
+void authorizeCheck(http::Call& call, const ClusterState& state, const NodeId& node, const std::string& id,
+                    const ServiceCheck& check) {
+  if (id.empty()) return http::authorize(call, state, http::serviceRule(AccessRight::Write, {}));
+  const ServiceRecord* present = findService(state, node, id);
+  http::authorizeInstance(call, state, AccessRight::Write, present);
+  if (present == nullptr) fail("ServiceID \"" + id + "\" does not exist");
+  http::authorizeRegistration(call, state, {.node = node, .spec = present->spec, .checks = {check}});
 }
 
 }  // namespace
@@ -94,9 +109,10 @@ void RegistrationHandler::requireRunnable(const ServiceRecord& service) const {
 
 void RegistrationHandler::registerService(http::Call& call) const {
   IgnoredFields ignored(api_.reader.state()->level);
-  const ServiceRecord service =
-      parseAgentService(RequestFields(call.request.body), api_.local.node().id, ignored);
+  ServiceRecord service = parseAgentService(RequestFields(call.request.body), api_.local.node().id, ignored);
+  http::authorizeRegistration(call, *api_.reader.state(), service);
   requireRunnable(service);
+  http::recordOrigins(api_, services_, call.request, service.node, service.checks);
   log_.logOnce("service " + inQuotes(service.spec.id), ignored);
   if (Parameters(call.request.query).flag("replace-existing-checks") &&
       findService(*api_.reader.state(), service.node, service.spec.id) != nullptr)
@@ -109,6 +125,9 @@ void RegistrationHandler::deregisterService(http::Call& call) const {
   const std::string id = call.path[0];
   const auto state = api_.reader.state();
   const ServiceRecord* present = findService(*state, api_.local.node().id, id);
+  http::authorizeInstance(call, *state, AccessRight::Write, present);
+  http::requireCurrentOwners(call, *state);
+  if (present == nullptr && !http::writesAllServices(call, *state)) unknown("service", id);
   if (present != nullptr && present->fixed)
     fail("service " + id + " is in the configuration of this node: change it there");
   propose(api_, call, DeregisterService{api_.local.node().id, id}, [id](const Outcome& outcome) {
@@ -122,10 +141,10 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
   const std::string name = fields.text("Name");
   if (name.empty()) http::refuseRequest("Missing check name");
   IgnoredFields ignored(api_.reader.state()->level);
-  const ServiceCheck check = parseAgentCheck(fields, name, ignored);
+  ServiceCheck check = parseAgentCheck(fields, name, ignored);
   const std::string service = fields.text("ServiceID");
-  if (!service.empty() && findService(*api_.reader.state(), api_.local.node().id, service) == nullptr)
-    fail("ServiceID \"" + service + "\" does not exist");
+  authorizeCheck(call, *api_.reader.state(), api_.local.node().id, service, check);
+  http::recordOrigins(api_, services_, call.request, api_.local.node().id, {&check, 1});
   log_.logOnce("check " + inQuotes(check.spec.id), ignored);
   edit(call.responder, optionsFor(call), service, [this, check](ServiceRecord& record) {
     requireChangeable(record, check.spec.id);
@@ -137,9 +156,10 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
 void RegistrationHandler::deregisterCheck(http::Call& call) const {
   const std::string id = call.path[0];
   const auto state = api_.reader.state();
-  const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(api_.local.node().id, id));
+  const ServiceRecord* owner = http::ownerOfCheck(*state, api_.local.node().id, id);
+  http::authorizeInstance(call, *state, AccessRight::Write, owner);
   if (owner == nullptr) unknown("check", id);
-  edit(call.responder, optionsFor(call), *owner, [id](ServiceRecord& record) {
+  edit(call.responder, optionsFor(call), owner->spec.id, [id](ServiceRecord& record) {
     requireChangeable(record, id);
     dropCheck(record, id);
   });
@@ -155,9 +175,14 @@ void RegistrationHandler::updateCheck(http::Call& call) const {
 
 void RegistrationHandler::report(http::Call& call, CheckStatus status, std::string output) const {
   const std::string id = call.path[0];
-  if (findCheck(*api_.reader.state(), api_.local.node().id, id) == nullptr) http::requireCurrentState(call);
-  auto respond = http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); });
   const auto words = [this, id] { return withoutTtl(*api_.reader.state(), api_.local.node().id, id); };
+  const auto state = api_.reader.state();
+  const ServiceRecord* owner = http::ownerOfCheck(*state, api_.local.node().id, id);
+  http::authorizeInstance(call, *state, AccessRight::Write, owner);
+  if (owner == nullptr) http::requireCurrentState(call);
+  if (owner == nullptr && !http::writesAllServices(call, *state))
+    throw http::RequestError(http::ErrorCode::notFound, words(), http::Applied::no);
+  auto respond = http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); });
   services_.reportCheck({{id, status, std::move(output)}}, responseDeadline(),
                         whenNotFound(std::move(respond), words));
 }
@@ -165,6 +190,9 @@ void RegistrationHandler::report(http::Call& call, CheckStatus status, std::stri
 void RegistrationHandler::setMaintenance(http::Call& call, const std::string& service) const {
   const Parameters parameters(call.request.query);
   if (parameters.text("enable").empty()) http::refuseRequest("Missing value for enable: true or false");
+  const auto state = api_.reader.state();
+  http::authorizeInstance(call, *state, AccessRight::Write,
+                          findService(*state, api_.local.node().id, service));
   edit(call.responder, optionsFor(call), service,
        [reason = parameters.text("reason"), enable = parameters.flag("enable")](ServiceRecord& record) {
          http::setMaintenance(record, enable, reason);
@@ -173,10 +201,13 @@ void RegistrationHandler::setMaintenance(http::Call& call, const std::string& se
 
 void RegistrationHandler::edit(http::Responder& responder, const facade::WriteOptions& options,
                                const std::string& service, const Edit& change) const {
-  const auto changed = [node = api_.local.node().id, service, change](const ClusterState& state) {
+  const auto changed = [node = api_.local.node().id, service, change,
+                        by = options.by](const ClusterState& state) {
     const ServiceRecord* present = findService(state, node, service);
     if (present == nullptr && !service.empty()) unknown("service", service);
     ServiceRecord record = present != nullptr ? *present : ServiceRecord{};
+    // A retry may find another service under this ID.
+    http::requirePermission(by, state, http::serviceRule(AccessRight::Write, record.spec.service));
     record.node = node;
     change(record);
     record.changedAt = present != nullptr ? present->changedAt : LogIndex();  // `change` may replace it.

@@ -1,6 +1,8 @@
 // Changes service instances: PUT and DELETE /v1/services/{name}/{id}, and POST …/{id}/pass, warn and fail.
+#include "api/common/check_origins.hpp"
 #include "api/common/service_edit.hpp"
 #include "api/common/service_message.hpp"
+#include "api/common/service_permissions.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/data/hidden_targets.hpp"
 #include "api/data/instance_node.hpp"
@@ -92,8 +94,10 @@ void registerInstance(const Cluster& api, ServiceApi& services, Call& call) {
   // The host must not change when the instance moves.
   if (service.clusterWide && service.spec.address.empty()) service.spec.address = hostOf(*state, service);
   if (!query.has("node")) placeRegistration(*state, call, service);
+  authorizeRegistration(call, *state, service);
   restoreHiddenTargets(*state, call, service);
   requireRegistrable(*state, services, service);
+  recordOrigins(api, services, call.request, service.node, service.checks);
   for (const ServiceCheck& check : service.checks)
     if (hasHiddenParts(check.spec)) services.warnOfHiddenTarget(service, check.spec);
   const auto respond = [&api, node = service.node, name, id](const Outcome&) {
@@ -105,6 +109,7 @@ void registerInstance(const Cluster& api, ServiceApi& services, Call& call) {
 void deregisterInstance(const Cluster& api, Call& call) {
   const auto state = api.reader.state();
   const Query query(call.request.query, {"node"});
+  requireCurrentOwners(call, *state);
   const auto [node, name, id] = namedInstance(api, *state, call, query.text("node"));
   const ServiceRecord* present = findService(*state, node, id);
   // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
@@ -211,7 +216,7 @@ void addInstancesRoutes(Router& router, const Backends& backends) {
   const Cluster& api = backends.cluster;
   ServiceApi& services = backends.services;
   const std::string instance = "/v1/services/{name}/{id}";
-  const RequiredAccess write = RequiredAccess::write(AccessArea::Services);
+  const RequiredAccess write = RequiredAccess::writeService();
   router.add({Method::put, instance, write, kMaxServiceBytes,
               [&api, &services](Call& call) { registerInstance(api, services, call); }});
   router.add({Method::del, instance, write, 0, [&api](Call& call) { deregisterInstance(api, call); }});

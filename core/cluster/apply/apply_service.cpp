@@ -10,6 +10,7 @@
 #include "cluster/model/service_moves.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/quota/service_quota.hpp"
+#include "services/spec/check_origin.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit {
@@ -119,7 +120,8 @@ void eraseService(ApplyStep& step, const ServicePointer& service) {
 void keepStatuses(ServiceRecord& service, const ServiceRecord& before) {
   for (ServiceCheck& check : service.checks)
     for (const ServiceCheck& old : before.checks)
-      if (old.spec == check.spec) check = old;
+      if (old.spec.id == check.spec.id && isSameExceptForOrigin(old.spec, check.spec))
+        check = {check.spec, old.status, old.output, old.changedAt};
 }
 
 // Returns the instances on other nodes that a registration of `service` removes.

@@ -3,12 +3,17 @@
 #include <algorithm>
 
 #include "cluster/model/services.hpp"
+#include "services/spec/check_origin.hpp"
 #include "services/spec/check_target.hpp"
 
 namespace clusterkit {
 namespace {
 
 constexpr std::size_t kMaxFormerNodes = 4;
+
+Address advertisedBy(const NodeRecord& node) {
+  return parseAddress(node.spec.httpAddress).value_or(Address());
+}
 
 // Returns whether another node would check something else. Nodes with loopback addresses share one machine.
 bool needsItsNode(const NodeRecord& node, const ServiceRecord& service, const CheckSpec& check) {
@@ -17,7 +22,7 @@ bool needsItsNode(const NodeRecord& node, const ServiceRecord& service, const Ch
     server = http->url.server;
   else if (const auto other = parseGrpcTarget(check.target))
     server = other->server;
-  const bool isOneMachine = parseAddress(node.spec.httpAddress).value_or(Address()).isLoopback();
+  const bool isOneMachine = advertisedBy(node).isLoopback();
   return check.kind == CheckKind::Script ||
          (server && server->isLoopback() && (!isOneMachine || server->host != service.spec.address));
 }
@@ -30,6 +35,18 @@ bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceR
          std::ranges::none_of(service.checks, [&](const ServiceCheck& check) {
            return needsItsNode(node, service, check.spec);
          });
+}
+
+// A node that advertises a loopback address shares its machine with all others, also with removed ones.
+bool isRemoteOn(const ClusterState& state, const NodeId& node, const CheckSpec& check) {
+  if (check.origin.empty() || check.origin == node) return false;
+  const NodeRecord* runner = state.findNode(node);
+  if (isRemote(check) || runner == nullptr) return true;
+  const Address here = advertisedBy(*runner);
+  const NodeRecord* origin = state.findNode(check.origin);
+  if (origin == nullptr) return !here.isLoopback();
+  const Address there = advertisedBy(*origin);
+  return here.host != there.host && !(here.isLoopback() && there.isLoopback());
 }
 
 bool hasTakenIds(const ClusterState& state, const NodeId& node, const ServiceRecord& service) {

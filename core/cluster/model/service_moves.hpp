@@ -16,6 +16,8 @@ inline constexpr FeatureLevel kMovedStatusLevel = 8;
 
 // Returns whether the instance may leave `node`, which has it now.
 bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceRecord& service);
+// Returns whether the check was registered from another machine than that of `node` (check_origin.hpp).
+bool isRemoteOn(const ClusterState& state, const NodeId& node, const CheckSpec& check);
 // Returns whether `node` already uses the ID of the instance, or of one of its checks.
 bool hasTakenIds(const ClusterState& state, const NodeId& node, const ServiceRecord& service);
 

@@ -188,16 +188,18 @@ struct ServiceTags : Message<5, &ServiceSpec::tags> {
 auto tableOf(Type<ServiceSpec>)
     -> Table<Data<1, &ServiceSpec::service>, Data<2, &ServiceSpec::id>, Data<3, &ServiceSpec::address>,
              Varint<4, &ServiceSpec::port>, ServiceTags, Message<6, &ServiceSpec::meta>>;
-auto tableOf(Type<CheckSpec>) -> Table<
-    Data<1, &CheckSpec::id>, Data<2, &CheckSpec::name>, Data<3, &CheckSpec::notes>, Word<4, &CheckSpec::kind>,
-    Data<5, &CheckSpec::target>, Message<6, &CheckSpec::arguments>, Data<7, &CheckSpec::method>,
-    Message<8, &CheckSpec::headers>, Data<9, &CheckSpec::body>, Varint<10, &CheckSpec::anyCertificate>,
-    Varint<11, &CheckSpec::interval>, Varint<12, &CheckSpec::timeout>,
-    Varint<13, &CheckSpec::deregisterAfter>, Data<14, &CheckSpec::serverName>,
-    Varint<15, &CheckSpec::attached>, Since<2, Varint<16, &CheckSpec::tls>>,
-    Since<2, Varint<17, &CheckSpec::noRedirects>>, Since<2, Varint<18, &CheckSpec::successesBeforePassing>>,
-    Since<2, Varint<19, &CheckSpec::failuresBeforeWarning>>,
-    Since<2, Varint<20, &CheckSpec::failuresBeforeCritical>>, Since<2, Varint<21, &CheckSpec::outputBytes>>>;
+auto tableOf(Type<CheckSpec>)
+    -> Table<Data<1, &CheckSpec::id>, Data<2, &CheckSpec::name>, Data<3, &CheckSpec::notes>,
+             Word<4, &CheckSpec::kind>, Data<5, &CheckSpec::target>, Message<6, &CheckSpec::arguments>,
+             Data<7, &CheckSpec::method>, Message<8, &CheckSpec::headers>, Data<9, &CheckSpec::body>,
+             Varint<10, &CheckSpec::anyCertificate>, Varint<11, &CheckSpec::interval>,
+             Varint<12, &CheckSpec::timeout>, Varint<13, &CheckSpec::deregisterAfter>,
+             Data<14, &CheckSpec::serverName>, Varint<15, &CheckSpec::attached>,
+             Since<2, Varint<16, &CheckSpec::tls>>, Since<2, Varint<17, &CheckSpec::noRedirects>>,
+             Since<2, Varint<18, &CheckSpec::successesBeforePassing>>,
+             Since<2, Varint<19, &CheckSpec::failuresBeforeWarning>>,
+             Since<2, Varint<20, &CheckSpec::failuresBeforeCritical>>,
+             Since<2, Varint<21, &CheckSpec::outputBytes>>, Since<8, Data<22, &CheckSpec::origin>>>;
 auto tableOf(Type<TaggedAddress>)
     -> Table<Data<1, &TaggedAddress::tag>, Data<2, &TaggedAddress::address>, Varint<3, &TaggedAddress::port>>;
 auto tableOf(Type<ServiceCheck>)

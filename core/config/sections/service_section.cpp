@@ -37,10 +37,11 @@ constexpr SectionKey<CheckRules> kChecksKeys[] = {
         reloadable(option("registered_scripts", CK_TYPE_BOOL, "false",
                           "With scripts: also allow script checks that are registered over HTTP. Anyone who "
                           "may register a service can then run programs on this node"))),
-    into<&CheckRules::targets>(
-        reloadable(withoutBlanks(option("targets", CK_TYPE_LIST, "",
-                                        "Hosts, IP addresses and networks (10.0.0.0/8) that checks may "
-                                        "connect to; empty: all but link-local addresses")))),
+    into<&CheckRules::targets>(reloadable(
+        withoutBlanks(option("targets", CK_TYPE_LIST, "",
+                             "Hosts, IP addresses and networks (10.0.0.0/8) that checks may "
+                             "connect to; empty: all but link-local addresses, and no loopback for "
+                             "checks that are registered from another machine")))),
     into<&CheckRules::authorities>(
         reloadable(option("authorities", CK_TYPE_PATH, nullptr,
                           "PEM file with the CAs of services that use TLS; the system's CAs if not set"))),

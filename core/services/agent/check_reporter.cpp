@@ -5,6 +5,7 @@
 
 #include "cluster/model/service_moves.hpp"
 #include "services/agent/service_changes.hpp"
+#include "services/spec/check_origin.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit {
@@ -27,6 +28,15 @@ bool hasTimeToLive(const ServiceCheck& check) {
   return check.spec.kind == CheckKind::Ttl && check.spec.interval > Duration{};
 }
 
+// A check that has moved here from another machine is remote, although its registration was local there.
+std::shared_ptr<const CheckSpec> specToRun(const ClusterState& state, const ServicePointer& service,
+                                           const CheckSpec& spec) {
+  if (isRemote(spec) || !isRemoteOn(state, service->node, spec)) return {service, &spec};
+  const auto remote = std::make_shared<CheckSpec>(spec);
+  remote->origin = kRemoteOrigin;
+  return remote;
+}
+
 CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& service,
                              const ServiceCheck& check) {
   const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
@@ -34,7 +44,7 @@ CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& se
   if (const auto since = movedSince(*service, check.spec.id))
     unconfirmedFor = std::max<Duration>(state.lastStamp - *since, 0s);
   return {service->spec.id,
-          {service, &check.spec},
+          specToRun(state, service, check.spec),
           check.status,
           service->configures(check),
           explained,

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "services/agent/service_changes.hpp"
+#include "services/spec/check_origin.hpp"
 
 namespace clusterkit {
 namespace {
@@ -51,10 +52,11 @@ std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
   CheckRules rules = configured->rules;
   // For a service of another node, that node reports a forbidden script in the check's status.
   if (service.node != self_.node) rules.scripts = rules.registeredScripts = true;
-  for (const ServiceCheck& check : service.checks)
-    if (std::string refusal = clusterkit::refusalOf(check.spec, service.configures(check), rules);
-        !refusal.empty())
-      return "check " + check.spec.id + ": " + refusal;
+  for (const ServiceCheck& check : service.checks) {
+    std::string refusal = clusterkit::refusalOf(check.spec, service.configures(check), rules);
+    if (refusal.empty() && namesForbiddenLoopback(check.spec, rules)) refusal = kLoopbackRefusal;
+    if (!refusal.empty()) return "check " + check.spec.id + ": " + refusal;
+  }
   return whyNoLoginYet(*coordinator_.state(), service);
 }
 

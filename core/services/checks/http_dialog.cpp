@@ -4,6 +4,8 @@
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
+#include "http/common/client_headers.hpp"
+#include "services/spec/check_origin.hpp"
 
 namespace clusterkit {
 namespace {
@@ -26,6 +28,7 @@ std::string requestOf(const CheckSpec& check, const Url& url) {
   if (!given("Host")) headers.push_back({"Host", url.authority()});
   if (!given("User-Agent")) headers.push_back({"User-Agent", "ClusterKit-Check"});
   if (!given("Accept")) headers.push_back({"Accept", "text/plain, */*"});
+  if (isRemote(check)) headers.push_back({http::kRemoteCheckHeader, "true"});
   for (const auto& [name, value] : check.headers)
     if (!isFraming(name)) headers.push_back({name, value});
   // RFC 9110, section 8.6: a method that expects content has a length, also 0.

@@ -17,6 +17,7 @@
 #include "services/checks/grpc_dialog.hpp"
 #include "services/checks/http_dialog.hpp"
 #include "services/checks/probe.hpp"
+#include "services/spec/check_origin.hpp"
 #include "tls/alpn.hpp"
 #include "tls/client_contexts.hpp"
 
@@ -108,13 +109,16 @@ class SocketProbe final : public CheckProbe {
         published_ = host.addresses;
         addresses_.push_back(loopback);
       }
-      const auto isAllowed = [this](const net::SocketAddress& to) {
-        return tools_.targets->allow(peer_.server.host, to);
-      };
+      const auto isAllowed = [this](const net::SocketAddress& to) { return mayConnect(to); };
       forbidden_ = !triesLoopback_ && !addresses_.empty() && std::ranges::none_of(addresses_, isAllowed);
       connectNext(host.problem);
     };
     tools_.names.find({peer_.server, tools_.pace, lifetime_.watch(), found});
+  }
+
+  bool mayConnect(const net::SocketAddress& to) const {
+    return isRemote(check_) ? tools_.targets->allowRemote(peer_.server.host, to.host())
+                            : tools_.targets->allow(peer_.server.host, to);
   }
 
   // Tries the next address. If none is left, the check fails with `problem`.
@@ -125,8 +129,10 @@ class SocketProbe final : public CheckProbe {
     const net::SocketAddress to = addresses_.front();
     addresses_.pop_front();
     where_ = "connect to " + toString(to) + ": ";
-    if (!triesLoopback_ && !tools_.targets->allow(peer_.server.host, to))
-      return connectNext(where_ + "the node's configuration does not allow it ([checks] targets)");
+    if (!triesLoopback_ && !mayConnect(to))
+      return connectNext(where_ + (isRemote(check_) && reachesLoopback(to.host())
+                                       ? kLoopbackRefusal
+                                       : "the node's configuration does not allow it ([checks] targets)"));
     try {
       socket_ = std::make_unique<net::Socket>(to.family());
     } catch (const std::system_error& error) {

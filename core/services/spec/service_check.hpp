@@ -57,6 +57,8 @@ struct CheckSpec {
   // This many consecutive results change the status. 0 means that the first result does.
   std::uint32_t successesBeforePassing = 0, failuresBeforeWarning = 0, failuresBeforeCritical = 0;
   std::uint32_t outputBytes = 0;  // This many bytes of output are kept. 0 means kMaxCheckOutput.
+  // This says from which machine the check was registered (check_origin.hpp). It needs feature level 8.
+  std::string origin = {};
 
   friend bool operator==(const CheckSpec&, const CheckSpec&) = default;
 };

@@ -25,6 +25,13 @@ std::string bytesOf(const std::string& address) {
 
 }  // namespace
 
+bool reachesLoopback(const std::string& address) {
+  const std::string bytes = bytesOf(address);
+  if (bytes.size() == sizeof(in_addr) && bytes.front() == IN_LOOPBACKNET) return true;
+  const bool isWildcard = !bytes.empty() && bytes.find_first_not_of('\0') == std::string::npos;
+  return isWildcard || bytes == bytesOf("::1");
+}
+
 bool TargetRules::Network::has(std::string_view address) const {
   if (address.size() != bytes.size()) return false;
   for (unsigned bit = 0; bit < prefix; ++bit)
@@ -55,9 +62,17 @@ TargetRules::TargetRules(const std::vector<std::string>& allowed) {
 }
 
 bool TargetRules::allow(std::string_view host, const net::SocketAddress& address) const {
-  const std::string bytes = bytesOf(address.host());
+  return allowNumeric(host, address.host());
+}
+
+bool TargetRules::allowRemote(std::string_view host, const std::string& address) const {
+  return !(isEmpty() && reachesLoopback(address)) && allowNumeric(host, address);
+}
+
+bool TargetRules::allowNumeric(std::string_view host, const std::string& address) const {
+  const std::string bytes = bytesOf(address);
   const auto hasIt = [&bytes](const Network& network) { return network.has(bytes); };
-  if (names_.empty() && networks_.empty()) {
+  if (isEmpty()) {
     static const Network kLinkLocal[] = {*parseNetwork("169.254.0.0/16"), *parseNetwork("fe80::/10")};
     return std::none_of(std::begin(kLinkLocal), std::end(kLinkLocal), hasIt);
   }

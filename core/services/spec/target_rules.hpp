@@ -11,6 +11,10 @@
 
 namespace clusterkit {
 
+// Returns true if `address` is numeric, and a connection to it arrives at a loopback address. That includes
+// 0.0.0.0, :: and the IPv4-mapped forms.
+bool reachesLoopback(const std::string& address);
+
 class TargetRules {
  public:
   // Each entry is a host name, an IP address, or a network such as 10.0.0.0/8. An empty list allows
@@ -21,6 +25,9 @@ class TargetRules {
   // Returns true if a check may connect to `address`. `host` is the name in the check's target, and `address`
   // is one of its addresses.
   bool allow(std::string_view host, const net::SocketAddress& address) const;
+  // Decides the same for a check that was registered from another machine, and for a numeric address. An
+  // empty list does not allow loopback to such a check.
+  bool allowRemote(std::string_view host, const std::string& address) const;
 
  private:
   struct Network {
@@ -29,6 +36,8 @@ class TargetRules {
     bool has(std::string_view address) const;
   };
   static std::optional<Network> parseNetwork(const std::string& text);
+  bool allowNumeric(std::string_view host, const std::string& address) const;
+  bool isEmpty() const { return names_.empty() && networks_.empty(); }
 
   std::vector<std::string> names_;
   std::vector<Network> networks_;
