@@ -200,6 +200,14 @@ TEST_F(Backups, FitAnOlderReaderOnlyWhileNewerCollectionsAreEmpty) {
   EXPECT_TRUE(fitsOlderReader(state, kBackupLevel, kTombstonesField));
 }
 
+TEST_F(Backups, DoNotFitAnOlderReaderWhileAPermissionNamesAService) {
+  ClusterState state;
+  put(state.tokens, state.facts->seed, "app", {.rules = {parseRule("values:app/=write")}});
+  EXPECT_TRUE(fitsOlderReader(state));
+  put(state.tokens, state.facts->seed, "web", {.rules = {parseRule("services:web=write")}});
+  EXPECT_FALSE(fitsOlderReader(state));
+}
+
 TEST_F(Backups, OfANewerLevelAreSummarizedOnlyIfComplete) {
   ClusterState state = history_.state();
   state.level = kNewestLevel + 1;

@@ -60,7 +60,7 @@ class ApiTest : public testing::Test {
   std::deque<Api> makeApis() {
     std::deque<Api> apis;
     for (std::size_t i = 0; i < threadsUnderTest(); ++i)
-      apis.emplace_back(backends_, std::vector<std::string>(), IpFormat::Address, access_);
+      apis.emplace_back(backends_, IpFormat::Address, access_);
     return apis;
   }
   std::vector<RequestHandler*> handlers() {

@@ -117,7 +117,7 @@ std::string faultIn(std::string_view rule) {
 
 TEST(AccessRules, AreReadAsTheyAreWritten) {
   for (const char* rule : {"nodes=read", "services=write", "events=read", "snapshots=read", "admin=write",
-                           "values=read", "values:app/=write", "values:a=b:c=read"})
+                           "values=read", "values:app/=write", "values:a=b:c=read", "services:web=write"})
     EXPECT_EQ(textOf(parseRule(rule)), rule);
 }
 
@@ -129,7 +129,7 @@ TEST(AccessRules, SayInOneLineWhatIsWrong) {
             "services, events, snapshots, admin, groups");
   EXPECT_EQ(faultIn("nodes=all"), "rule 'nodes=all': 'all' is no right; allowed: read, write");
   EXPECT_EQ(faultIn("nodes:a=read"),
-            "rule 'nodes:a=read': only values and groups have a prefix, such as values:app/=write");
+            "rule 'nodes:a=read': only values, groups and services have a prefix, such as values:app/=write");
   EXPECT_EQ(faultIn("values:=read"), "rule 'values:=read': the prefix is empty; all values are values=read");
 }
 
