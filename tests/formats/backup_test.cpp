@@ -200,7 +200,7 @@ TEST_F(Backups, FitAnOlderReaderOnlyWhileNewerCollectionsAreEmpty) {
   EXPECT_TRUE(fitsOlderReader(state, kBackupLevel, kTombstonesField));
 }
 
-TEST_F(Backups, DoNotFitAnOlderReaderWhileAPermissionNamesAService) {
+TEST(TokensInBackups, DoNotFitAnOlderReaderWhileAPermissionNamesAService) {
   ClusterState state;
   put(state.tokens, state.facts->seed, "app", {.rules = {parseRule("values:app/=write")}});
   EXPECT_TRUE(fitsOlderReader(state));
