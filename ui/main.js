@@ -1,5 +1,5 @@
 // The web UI: picks the view that the URL names, and draws it whenever something has changed.
-import { may, self } from './lib/access.js';
+import { isRestricted, may, self } from './lib/access.js';
 import { failureOf } from './lib/api.js';
 import { status } from './lib/cluster.js';
 import { h, render } from './lib/dom.js';
@@ -12,7 +12,7 @@ import { printable } from './lib/words.js';
 import { empty, heading, link } from './parts/basics.js';
 import { dialog, dismiss, showDialog } from './parts/dialog.js';
 import { focusContent, mayOpen, revealTab, shell } from './parts/shell.js';
-import { signInForm } from './parts/sign_in.js';
+import { protectedNotice, signInForm } from './parts/sign_in.js';
 import { events } from './views/events.js';
 import { groups } from './views/groups.js';
 import { locks } from './views/locks.js';
@@ -34,6 +34,7 @@ let lastPlace;
 /** @param {View | undefined} view @param {string[]} path below the view @returns {Child} */
 function content(view, path) {
   if (!view) return [heading('No such view'), empty('There is no view at this address', link([], 'Go to the overview'))];
+  if (!mayOpen(view) && isRestricted()) return h('h1.unseen', { tabindex: -1 }, view.title);
   if (!mayOpen(view)) return [heading(view.title), empty('Your token may not read this', `It lacks the permission ${view.area}=read.`)];
   try {
     return view.draw(...path);
@@ -51,8 +52,9 @@ function draw() {
   const place = closed ? 'sign-in' : contact.data && `/${path.join('/')}`;
   if (place && place !== lastPlace) dismiss();
 
+  const notice = isRestricted() && protectedNotice();
   if (closed) render(root, [signInForm(), dialog()]);
-  else if (contact.data) render(root, [shell(views, name, contact, h('div.stack', { key: place }, content(view, below))), dialog()]);
+  else if (contact.data) render(root, [shell(views, name, contact, h('div.stack', { key: place }, notice, content(view, below))), dialog()]);
   else render(root, [contact.error && shell(views, name, contact, heading('No contact')), dialog()]);
   document.title = printable([closed ? 'Sign in' : (below.at(-1) ?? view?.title), status().data?.cluster.name, 'ClusterKit'].filter(Boolean).join(' · '));
   endFrame();

@@ -16,6 +16,8 @@ interface View {
   icon: string;
   /** Who may not read this area does not get the view. */
   area: Area;
+  /** The view needs only the routes that a protected cluster serves to other machines. */
+  public?: boolean;
   /** The types of events that change what it shows. */
   events: () => string[];
   draw: (...path: string[]) => Child;
@@ -39,7 +41,7 @@ interface Question {
   run: (key: string) => Promise<string>;
 }
 
-interface Self { by: string; rules: string[]; expires_at: string | null }
+interface Self { by: string; rules: string[]; expires_at: string | null; protected?: boolean }
 interface Status {
   node: { id: string };
   leader: { id: string } | null;

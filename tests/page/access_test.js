@@ -43,6 +43,7 @@ stories('Access', {
 
     await nodes.send('DELETE', '/v1/tokens/viewer');
     await sees(page, 'Authentication is required');
+    await sees(page.getByRole('alert'), /revoked/);
     assert.equal(await page.evaluate(() => sessionStorage.length), 0);
   },
 

@@ -5,14 +5,19 @@ import { forgetAll, read } from './store.js';
 /** @type {{ area: string, prefix: string, writes: boolean }[]} */
 let rules = [];
 let refusal = '';
+let restricted = false;
 
 /** Every token may ask for this, so it also tells whether the node lives. @returns {Resource<Self>} */
 export function self() {
   const resource = read('v1/access/self', { timeout: 4000 });
-  rules = (resource.data?.rules ?? []).map((/** @type {string} */ rule) => {
+  restricted = Boolean(resource.data?.protected);
+  // A protected cluster serves only a part of each area. Of those parts, only the services are enough for a view.
+  rules = (restricted ? ['services=read'] : resource.data?.rules ?? []).map((/** @type {string} */ rule) => {
     const [, area, prefix = '', right] = /^(\w+)(?::(.*))?=(\w+)$/s.exec(rule) ?? [];
     return { area, prefix, writes: right === 'write' };
   });
+  // The views of services and locks begin with a list, which a permission for some services does not cover.
+  rules = rules.filter((rule) => rule.area !== 'services' || !rule.prefix);
   return resource;
 }
 
@@ -25,6 +30,9 @@ export function readable(area) {
   const all = [...new Set(rules.filter((rule) => rule.area === area).map((rule) => rule.prefix))];
   return all.filter((prefix) => !all.some((other) => other !== prefix && prefix.startsWith(other))).sort();
 }
+
+/** Tells whether the cluster is protected, and this browser is on another machine and has no token. */
+export const isRestricted = () => restricted;
 
 /** Why the last token was dropped. */
 export const lastRefusal = () => refusal;

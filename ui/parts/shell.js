@@ -1,5 +1,5 @@
 // What stands around every view: the navigation, who is asked, and who asks.
-import { readable, signIn } from '../lib/access.js';
+import { isRestricted, readable, signIn } from '../lib/access.js';
 import { hasToken } from '../lib/api.js';
 import { status } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
@@ -10,7 +10,7 @@ import { icon } from './icons.js';
 import { themeButton } from './theme.js';
 
 /** @param {View} view */
-export const mayOpen = (view) => readable(view.area).length > 0;
+export const mayOpen = (view) => (isRestricted() ? Boolean(view.public) : readable(view.area).length > 0);
 
 export const focusContent = () => /** @type {HTMLElement | null} */ (document.querySelector('[data-first]') ?? document.querySelector('h1'))?.focus({ preventScroll: true });
 

@@ -90,6 +90,6 @@ function instance(name, id) {
 
 /** @type {View} */
 export const services = {
-  title: 'Services', icon: 'services', area: 'services', events: () => ['service_change', ...NODE_EVENTS],
+  title: 'Services', icon: 'services', area: 'services', public: true, events: () => ['service_change', ...NODE_EVENTS],
   draw: (name, id) => (id ? instance(name, id) : name ? one(name) : list()),
 };
