@@ -175,6 +175,8 @@ TEST_F(ConsulFields, AnExternalCheckShowsItsDefinitionAndThatOfAMemberDoesNot) {
   EXPECT_THAT(bodyOf("health/node/far"),
               AllOf(HasSubstr(R"("Type":"http","Definition":{"HTTP":"http://a/")"),
                     HasSubstr(R"("Header":{"X-A":["1"]})"), HasSubstr(R"("Interval":"1m30s")")));
+  external(R"("Check":{"Name":"up","Definition":{"ScriptArgs":["/bin/ping","-a","sesame"]}})");
+  EXPECT_THAT(bodyOf("health/node/far"), HasSubstr(R"("ScriptArgs":["/bin/ping","***"])"));
   check(probe);
   EXPECT_THAT(bodyOf("health/node/node-1"), Not(HasSubstr("X-A")));
   EXPECT_THAT(external(R"("Check":{"Name":"up","Node":"other"})").body, HasSubstr("does not match"));
