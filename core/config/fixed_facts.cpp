@@ -35,6 +35,12 @@ std::vector<FixedFact> differingFacts(const ClusterFacts& configured, const Clus
   return out;
 }
 
+std::optional<FixedFact> differingAccess(AccessMode configured, AccessMode cluster) {
+  if (configured == cluster || cluster == AccessMode::Closed) return std::nullopt;
+  return FixedFact{"cluster.access", std::string(toString(configured)), std::string(toString(cluster)),
+                   "it applies to a new cluster only; run clusterkit access open or close"};
+}
+
 std::vector<FixedFact> differingSettings(const RebalanceSettings& configured,
                                          const RebalancePolicy& cluster) {
   std::vector<FixedFact> out;

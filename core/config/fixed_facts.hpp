@@ -1,6 +1,7 @@
 // What the cluster has decided counts for every node, whatever its own configuration says. Pure.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,5 +23,8 @@ struct FixedFact {
 std::vector<FixedFact> differingFacts(const ClusterFacts& configured, const ClusterFacts& cluster);
 // The settings of rebalancing, of what the configuration names: a default that nobody has written down is no difference.
 std::vector<FixedFact> differingSettings(const RebalanceSettings& configured, const RebalancePolicy& cluster);
+// Compares cluster.access with the cluster's mode. A closed cluster never differs, because no value of the key
+// creates one.
+std::optional<FixedFact> differingAccess(AccessMode configured, AccessMode cluster);
 
 }  // namespace clusterkit

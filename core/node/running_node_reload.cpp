@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "datadir/secret_history.hpp"
 #include "node/frontends/server_tls.hpp"
 #include "node/reload/consensus_reload.hpp"
 #include "node/settings_check.hpp"
@@ -27,6 +28,9 @@ std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, cons
     else
       out.push_back({fact.key, fact.configured, "", std::string("it has no effect: ") + kWhyNoEffect});
   }
+  if (const auto access = differingAccess(wanted.cluster.access, accessModeOf(state));
+      access && wanted.given.contains(access->key))
+    out.push_back({access->key, access->configured, access->cluster, access->reason});
   if (!state.rebalancePolicy) return out;
   for (const FixedFact& setting : differingSettings(wanted.rebalance, *state.rebalancePolicy))
     out.push_back({setting.key, setting.configured, setting.cluster, setting.reason});
@@ -56,6 +60,8 @@ Reload::Prepared RunningNode::prepareReload() {
   prepareConsensusReload(plugins_, fresh.settings, out);
   out.wanted = std::move(fresh.settings);
   out.plugins = std::move(fresh.plugins.sinks);
+  if (settings_.cluster.secrets.empty() && !out.settings.cluster.secrets.empty())
+    markSecretLoaded(settings_.node.dataDir);
   out.process = extras_.source.prepareProcess(out.settings);
   return out;
 }

@@ -37,6 +37,9 @@ void SettingsCheck::compare(const ClusterState& state) {
         warnOfUnusedSetting(fact);
     if (!hasEffect(kMaxVotersKey, coordinator_) && configured_.given.contains(kMaxVotersKey))
       log_.warn("setting_has_no_effect", {{"key", kMaxVotersKey}, {"reason", kWhyNoEffect}});
+    if (const auto access = differingAccess(configured_.exposure.access, accessModeOf(state));
+        access && configured_.given.contains(access->key))
+      warnOfUnusedSetting(*access);
     warnOfOpenAccess(state);
     warnOfQuota(state);
   }
@@ -63,11 +66,7 @@ void SettingsCheck::warnOfQuota(const ClusterState& state) {
 
 void SettingsCheck::warnOfOpenAccess(const ClusterState& state) {
   Exposure exposure = configured_.exposure;
-  const AccessMode configured = std::exchange(exposure.access, accessModeOf(state));
-  if (configured_.given.contains("cluster.access") && configured != exposure.access && !state.accessClosed)
-    warnOfUnusedSetting({"cluster.access", std::string(toString(configured)),
-                         std::string(toString(exposure.access)),
-                         "it applies to a new cluster only; run clusterkit access open or close"});
+  exposure.access = accessModeOf(state);
   if (const std::string advice = exposure.advice(); !advice.empty())
     log_.warn("open_to_strangers", {{"advice", advice}});
 }

@@ -290,7 +290,8 @@ class LaterCommands : public CommandScript {
     const std::vector<AccessRule> rules{{AccessArea::Nodes, AccessRight::Read}};
     run(CreateToken{"renewed", std::string(kSecretHashBytes, 'a'), rules, 24h});
     runThrice(CreateToken{"renewed", std::string(kSecretHashBytes, 'b'), rules, 24h, true, 1h});
-    runThrice(CreateCluster{*state().facts, fullSpec(9), 8, {}, true, true});
+    history_.add(
+        commandOf(CreateCluster{*state().facts, fullSpec(9), 8, {}, true, true}, ""));  // It is refused.
   }
 
   void splitAndReportInBatches() {
