@@ -55,7 +55,7 @@ Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options o
   // This comes first, because the agent's service/{id...} matches its paths, too.
   router_.mount<RegistrationHandler>(cluster, services, options);
   router_.mount<AgentHandler>(cluster, services, options);
-  router_.mount<CatalogHandler>(cluster, datacenter_);
+  router_.mount<CatalogHandler>(cluster, gate_, datacenter_);
   router_.mount<ExternalNodes>(cluster, options);
   router_.mount<KvHandler>(cluster);
   router_.mount<EventHandler>(cluster);

@@ -39,16 +39,16 @@ std::string responseKeyOf(const http::Request& request) {
   return key;
 }
 
-UseCheck writingSelected(JsonText& json, Selection& selection) {
-  return [&json, &selection](const CheckView& check) {
-    if (selection.takes(check)) writeCheck(json, check);
+UseCheck writingSelected(JsonText& json, const Wanted& wanted, Selection& selection) {
+  return [&json, &wanted, &selection](const CheckView& check) {
+    if (selection.takes(check)) writeCheck(json, check, wanted.definitions);
   };
 }
 
 void writeChecksOfNode(JsonText& json, const ClusterState& state, const Wanted& wanted,
                        Selection& selection) {
   const std::string node = spellingOfNode(state, wanted.name);
-  const UseCheck use = writingSelected(json, selection);
+  const UseCheck use = writingSelected(json, wanted, selection);
   json.beginArray();
   forChecksOfNode(state, node, use);
   const std::string prefix = keyOnNode(node, "");
@@ -59,7 +59,7 @@ void writeChecksOfNode(JsonText& json, const ClusterState& state, const Wanted& 
 
 void writeChecksOfService(JsonText& json, const ClusterState& state, const Wanted& wanted,
                           Selection& selection) {
-  const UseCheck use = writingSelected(json, selection);
+  const UseCheck use = writingSelected(json, wanted, selection);
   json.beginArray();
   for (const ServiceView& instance :
        catalogInstances(state, {wanted.name, {}, wanted.nodeMeta, false, wanted.near}))
@@ -72,7 +72,8 @@ void writeChecksIn(JsonText& json, const ClusterState& state, const Wanted& want
   json.beginArray();
   forAllChecks(state, [&](const CheckView& check) {
     if (status != "any" && status != toString(check.status)) return;
-    if (isOnSuchNode(state, check.node, wanted.nodeMeta) && selection.takes(check)) writeCheck(json, check);
+    if (isOnSuchNode(state, check.node, wanted.nodeMeta) && selection.takes(check))
+      writeCheck(json, check, wanted.definitions);
   });
   json.endArray();
 }
@@ -102,11 +103,17 @@ LogIndex indexOfNames(const ClusterState& state, const Wanted& wanted) {
 
 void CatalogHandler::addTo(http::Router& router) {
   const auto own = [this](auto write) { return std::bind_front(write, this); };
+  const auto instance = [this](JsonText& json, const ClusterState& state, const ServiceView& one,
+                               const Wanted&) { writeInstance(json, state, one); };
+  const auto health = [this](JsonText& json, const ClusterState& state, const ServiceView& one,
+                             const Wanted& wanted) {
+    writeWithChecks(json, state, *one.service, datacenter_, wanted.definitions);
+  };
   const http::RequiredAccess byName = http::RequiredAccess::readService();
   addRead(router, "/v1/catalog/service/{name...}",
-          {filter::instanceFields(), instancesBy(&CatalogHandler::writeInstance), indexOfInstances}, byName);
+          {filter::instanceFields(), instancesBy(instance), indexOfInstances}, byName);
   addRead(router, "/v1/health/service/{name...}",
-          {filter::healthFields(), instancesBy(&CatalogHandler::writeHealth), indexOfInstances}, byName);
+          {filter::healthFields(), instancesBy(health), indexOfInstances}, byName);
   addRead(router, "/v1/catalog/services",
           {filter::instanceFields(), own(&CatalogHandler::writeServiceNames), indexOfNames, indexOfCatalog});
   addRead(router, "/v1/catalog/nodes",
@@ -150,12 +157,14 @@ void CatalogHandler::read(http::Call& call, const List& list) {
       return {key, list.changedAt(state, wanted), coding};
     }
   };
-  const auto asked = std::make_shared<const Asked>(Asked{
-      list,
-      {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters), parseNear(parameters, api_),
-       parameters.all("tag"), parameters.flag("passing"), parseFilter(parameters)},
-      responseKeyOf(call.request),
-      http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
+  const bool isStranger = gate_.isStranger(call.request);
+  const auto asked = std::make_shared<const Asked>(
+      Asked{list,
+            {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters),
+             parseNear(parameters, api_), parameters.all("tag"), parameters.flag("passing"),
+             parseFilter(parameters), isStranger ? Definitions::Hidden : Definitions::Shown},
+            (isStranger ? "public " : "") + responseKeyOf(call.request),
+            http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
   const Selection refusedBeforeTheWait(asked->wanted.filter, list.fields);
   Subject subject;
   subject.index = [asked](const ClusterState& state) { return asked->list.index(state, asked->wanted); };
@@ -179,14 +188,13 @@ void CatalogHandler::read(http::Call& call, const List& list) {
   respondToRead(api_, call, parameters, std::move(subject));
 }
 
-CatalogHandler::Write CatalogHandler::instancesBy(
-    void (CatalogHandler::*write)(JsonText&, const ClusterState&, const ServiceView&) const) const {
-  return [this, write](JsonText& json, const ClusterState& state, const Wanted& wanted,
-                       Selection& selection) {
+CatalogHandler::Write CatalogHandler::instancesBy(WriteEntry write) {
+  return [write = std::move(write)](JsonText& json, const ClusterState& state, const Wanted& wanted,
+                                    Selection& selection) {
     json.beginArray();
     for (const ServiceView& instance :
          catalogInstances(state, {wanted.name, wanted.tags, wanted.nodeMeta, wanted.passing, wanted.near})) {
-      const auto writeEntry = [&](JsonText& to) { (this->*write)(to, state, instance); };
+      const auto writeEntry = [&](JsonText& to) { write(to, state, instance, wanted); };
       if (selection.takes(writeEntry)) writeEntry(json);
     }
     json.endArray();
@@ -245,11 +253,6 @@ void CatalogHandler::writeInstance(JsonText& json, const ClusterState& state,
   json.field("CreateIndex", service.createdAt.value)
       .field("ModifyIndex", service.changedAt.value)
       .endObject();
-}
-
-void CatalogHandler::writeHealth(JsonText& json, const ClusterState& state,
-                                 const ServiceView& instance) const {
-  writeWithChecks(json, state, *instance.service, datacenter_);
 }
 
 void CatalogHandler::writeNodeWithServices(JsonText& json, const ClusterState& state, const Wanted& wanted,

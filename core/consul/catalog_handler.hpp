@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "api/common/access_gate.hpp"
 #include "api/common/router.hpp"
 #include "api/common/shared_responses.hpp"
 #include "consul/reads.hpp"
@@ -24,13 +25,14 @@ struct Wanted {
   bool passing = false;
   // This stays text, because a compiled filter could hold megabytes while the client waits.
   std::string filter;
+  Definitions definitions = Definitions::Hidden;
 };
 
-// Its routes run on the HTTP loop, and write large lists on the render thread. `api` must outlive it.
+// Its routes run on the HTTP loop, and write large lists on the render thread. `api` and `gate` must outlive it.
 class CatalogHandler {
  public:
-  CatalogHandler(const facade::Cluster& api, std::string datacenter)
-      : api_(api), datacenter_(std::move(datacenter)) {}
+  CatalogHandler(const facade::Cluster& api, const http::AccessGate& gate, std::string datacenter)
+      : api_(api), gate_(gate), datacenter_(std::move(datacenter)) {}
   void addTo(http::Router& router);
 
  private:
@@ -45,20 +47,20 @@ class CatalogHandler {
   void addRead(http::Router& router, const char* pattern, List list,
                http::RequiredAccess need = http::RequiredAccess::read(AccessArea::Services));
   void read(http::Call& call, const List& list);
-  Write instancesBy(void (CatalogHandler::*write)(JsonText&, const ClusterState&, const ServiceView&)
-                        const) const;
+  using WriteEntry = std::function<void(JsonText&, const ClusterState&, const ServiceView&, const Wanted&)>;
+  static Write instancesBy(WriteEntry write);
   void writeServiceNames(JsonText& json, const ClusterState& state, const Wanted& wanted,
                          Selection& selection) const;
   void writeNodes(JsonText& json, const ClusterState& state, const Wanted& wanted,
                   Selection& selection) const;
   void writeInstance(JsonText& json, const ClusterState& state, const ServiceView& instance) const;
-  void writeHealth(JsonText& json, const ClusterState& state, const ServiceView& instance) const;
   void writeNodeWithServices(JsonText& json, const ClusterState& state, const Wanted& wanted,
                              Selection& selection) const;
   void writeNodeWithServiceList(JsonText& json, const ClusterState& state, const Wanted& wanted,
                                 Selection& selection) const;
 
   const facade::Cluster& api_;
+  const http::AccessGate& gate_;
   const std::string datacenter_;
   http::SharedResponses responses_;
 };

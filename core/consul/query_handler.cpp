@@ -156,7 +156,7 @@ void QueryHandler::execute(http::Call& call, const std::string& name) const {
     JsonText json;
     json.beginObject().field("Service", query->service).key("Nodes").beginArray();
     for (const ServicePointer& service : drawInstances(discovery::executeQuery(state, *query, self), limit))
-      writeWithChecks(json, state, *service, datacenter_);
+      writeWithChecks(json, state, *service, datacenter_, Definitions::Shown);
     json.endArray().key("DNS").beginObject().field("TTL", query->dnsTtl).endObject();
     json.field("Datacenter", datacenter_).field("Failovers", std::uint64_t{0});
     return http::jsonResponse(json.endObject().take());

@@ -26,7 +26,9 @@ using testing::StartsWith;
 
 class ConsulTest : public testing::Test {
  protected:
-  explicit ConsulTest(FeatureLevel level = kNewestLevel) : server_(http::test::onFreePort(options()), api_) {
+  explicit ConsulTest(FeatureLevel level = kNewestLevel,
+                      http::test::FakeCluster::Start start = http::test::FakeCluster::Start::ThreeNodes)
+      : cluster_(start), server_(http::test::onFreePort(options()), api_) {
     for (const std::uint64_t number : {1U, 2U, 3U}) {
       NodeSpec node = http::test::specOf(number);
       node.version = versionWithLevel("0.2.0", level);

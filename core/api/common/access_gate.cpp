@@ -221,7 +221,7 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
   if (!expiry) {
     // The token may just have been created or replaced through another node.
     if (!shown.name.empty()) requireFresh(freshness);
-    fail("this token is not known here; it may have been revoked or replaced");
+    fail("this token was revoked or replaced, or is not known here");
   }
   const WallTime now = std::chrono::system_clock::now();
   if (*expiry != WallTime::max()) control_->tokenUses.note(state.tokens, shown.name, hash, now);

@@ -1,5 +1,6 @@
 #include "cluster/codec/backup_hash.hpp"
 
+#include <algorithm>
 #include <type_traits>
 
 #include "cluster/codec/event_codec.hpp"
@@ -13,6 +14,15 @@ bool fitsOlderReader(const ClusterState& state, FeatureLevel level, int lastColl
   for (const auto& token : state.tokens)
     for (const AccessRule& rule : token.value.rules)
       if (fields::levelOfFields(rule) > level) return false;
+  // BackupHash drops only the newer fields of a record itself, and a check's origin is nested.
+  const auto hasOrigin = [](const ServiceRecord& service) {
+    return std::ranges::any_of(service.checks,
+                               [](const ServiceCheck& check) { return !check.spec.origin.empty(); });
+  };
+  for (const auto& entry : state.services)
+    if (hasOrigin(*entry.value)) return false;
+  for (const auto& entry : state.parkedServices)
+    if (hasOrigin(*entry.value.service)) return false;
   const StateHashInput input = hashInputOf(state);  // An empty collection has the hash 0.
   bool usesNewer = false;
   std::size_t next = 0;

@@ -22,7 +22,7 @@ std::string_view typeOf(const ServiceRecord& service, const CheckSpec& spec) {
 std::string ownCheckId(std::string_view id) { return std::string(id == kNodeHealth ? kNodeCheck : id); }
 std::string_view consulCheckId(std::string_view id) { return id == kNodeCheck ? kNodeHealth : id; }
 
-void writeCheck(JsonText& json, const CheckView& check) {
+void writeCheck(JsonText& json, const CheckView& check, Definitions definitions) {
   json.beginObject().field("Node", check.node).field("CheckID", check.id).field("Name", check.name);
   json.field("Status", toString(check.status)).field("Notes", check.notes).field("Output", check.output);
   json.field("ServiceID", check.service ? std::string_view(check.service->spec.id) : "");
@@ -31,7 +31,8 @@ void writeCheck(JsonText& json, const CheckView& check) {
   if (check.service)
     for (const std::string& tag : check.service->spec.tags) json.string(tag);
   json.endArray().field("Type", check.type);
-  if (check.definition != nullptr) writeDefinition(json, *check.definition);
+  if (check.definition != nullptr && definitions == Definitions::Shown)
+    writeDefinition(json, *check.definition);
   json.field("CreateIndex", check.createdAt.value).field("ModifyIndex", check.changedAt.value).endObject();
 }
 
@@ -62,8 +63,8 @@ void forAllChecks(const ClusterState& state, const UseCheck& use) {
 }
 
 void writeWithChecks(JsonText& json, const ClusterState& state, const ServiceRecord& service,
-                     std::string_view datacenter) {
-  const auto use = [&json](const CheckView& check) { writeCheck(json, check); };
+                     std::string_view datacenter, Definitions definitions) {
+  const auto use = [&](const CheckView& check) { writeCheck(json, check, definitions); };
   json.beginObject().key("Node");
   writeNode(json, findCatalogNode(state, service.node).value_or(CatalogNode{"", service.node, "", {}}),
             datacenter);

@@ -24,7 +24,9 @@ struct CheckView {
   LogIndex createdAt, changedAt;
   const CheckSpec* definition = nullptr;  // set for an external check, for the monitor that runs it
 };
-void writeCheck(JsonText& json, const CheckView& check);
+// A definition may contain credentials, so a protected cluster hides it from other machines.
+enum class Definitions : std::uint8_t { Hidden, Shown };
+void writeCheck(JsonText& json, const CheckView& check, Definitions definitions = Definitions::Hidden);
 
 using UseCheck = std::function<void(const CheckView&)>;
 // Visits the checks of the node itself, without those of its services.
@@ -34,6 +36,6 @@ void forAllChecks(const ClusterState& state, const UseCheck& use);
 
 // Writes an entry of /v1/health/service: the node, the service, and the checks of both.
 void writeWithChecks(JsonText& json, const ClusterState& state, const ServiceRecord& service,
-                     std::string_view datacenter);
+                     std::string_view datacenter, Definitions definitions);
 
 }  // namespace clusterkit::consul
