@@ -41,7 +41,9 @@ void putEphemeral(const Session& session, const Arguments& arguments, const std:
   const timespec interval{.tv_sec = 0, .tv_nsec = 250'000'000};
   while (kept.alive())
     if (::sigtimedwait(&stops, nullptr, &interval) > 0) return;
-  throw CommandFailed(1, "the session of '" + key + "' is lost, so the cluster deletes the key");
+  const auto error = kept.lastError();
+  throw CommandFailed(1, "the session of '" + key + "' is lost, so the cluster deletes the key" +
+                             (error ? std::string(": ") + error->what() : ""));
 }
 
 }  // namespace clusterkit::cli

@@ -41,6 +41,11 @@ std::uint64_t EphemeralSession::set(const std::string& key, const std::string& b
   return ask(parts_->connections, request, endOf(parts_->timeout)).number(http::kVersionHeader).value_or(0);
 }
 
+std::optional<ClientError> EphemeralSession::lastError() const {
+  const std::optional<KeptSession>& kept = parts_->kept.get();
+  return kept ? kept->lastError() : std::nullopt;
+}
+
 bool EphemeralSession::alive() const {
   const std::optional<KeptSession>& kept = parts_->kept.get();
   return kept && !kept->lost();

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,8 @@ class EphemeralSession {
   std::uint64_t set(const std::string& key, const std::string& bytes);
   // Returns false as soon as the session can no longer be kept.
   bool alive() const;
+  // Returns why the renewal of a lost session has failed, if that is known.
+  std::optional<ClientError> lastError() const;
 
  private:
   struct Parts;
