@@ -5,13 +5,12 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"log"
 	"os"
 	"strings"
 	"time"
 
-	"clusterkit/internal/address"
+	"clusterkit/internal/tokenfile"
 )
 
 // A Config has the addresses of the nodes, and the credentials and limits of a client. Only Addresses is
@@ -105,15 +104,10 @@ func or[T comparable](value, fallback T) T {
 	return value
 }
 
-const (
-	maxTokenSize     = 4096
-	maxTokenFileSize = 8192
-)
-
 // access is what a client shows to the nodes, and what it wants to see of them.
 type access struct {
 	config Config
-	file   *tokenFile // It is nil unless the token may change.
+	file   *tokenfile.File // It is nil unless the token may change.
 }
 
 // newAccess reads every file once, so that a useless one is refused at the start.
@@ -127,9 +121,9 @@ func newAccess(config Config) (access, error) {
 	case config.TLS != nil && (config.Authorities != "" || config.Certificate != ""):
 		err = errors.New("Config.TLS has its own CAs and certificate: load them there")
 	case config.Token != "":
-		config.Token, err = parseToken(config.Token, "Config.Token")
+		config.Token, err = tokenfile.Parse(config.Token, "Config.Token")
 	case config.TokenFile != "":
-		config.Token, err = readToken(config.TokenFile)
+		config.Token, err = tokenfile.Read(config.TokenFile)
 		if found, statErr := os.Stat(config.TokenFile); statErr == nil && !found.Mode().IsRegular() {
 			config.TokenFile = "" // a pipe can be read once
 		}
@@ -140,7 +134,7 @@ func newAccess(config Config) (access, error) {
 	config.TLS = config.TLS.Clone()
 	made := access{config: config}
 	if config.TokenFile != "" {
-		made.file = &tokenFile{name: config.TokenFile, gap: renewalGap}
+		made.file = tokenfile.New(config.TokenFile)
 	}
 	_, err = made.tlsConfig()
 	return made, err
@@ -171,29 +165,4 @@ func (a access) tlsConfig() (*tls.Config, error) {
 		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil }
 	}
 	return config, nil
-}
-
-func readToken(name string) (string, error) {
-	file, err := os.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(file, maxTokenFileSize+1))
-	if err != nil {
-		return "", err
-	}
-	if len(text) > maxTokenFileSize {
-		text = nil
-	}
-	return parseToken(string(text), name)
-}
-
-// parseToken drops a byte order mark and white space. Its error names the place, and never shows the text.
-func parseToken(text, place string) (string, error) {
-	token := strings.Trim(strings.TrimPrefix(text, "\uFEFF"), " \t\r\n\v\f")
-	if token == "" || len(token) > maxTokenSize || !address.IsVisibleASCII(token) {
-		return "", fmt.Errorf("%s holds no token: expected one word, as the node has told it", place)
-	}
-	return token, nil
 }

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"clusterkit/internal/tokenfile"
 )
 
 const (
@@ -117,16 +119,29 @@ func newConnections(access access) *connections {
 }
 
 // exchange returns any response. Without one, reached says whether the node may have got the request.
-func (c *connections) exchange(ctx context.Context, base string, r request) (_ *response, reached bool, _ error) {
-	send := func(r request) (*response, bool, error) { return c.roundTrip(ctx, base, r) }
-	if c.access.file != nil {
-		return c.access.file.exchange(ctx, r, send)
+func (c *connections) exchange(ctx context.Context, base string, r request) (_ *response, reached bool, err error) {
+	send := func(target, token string) (in *tokenfile.Response, err error) {
+		r.target, r.token = target, token
+		in, reached, err = c.roundTrip(ctx, base, r)
+		return in, err
 	}
-	r.token = c.access.config.Token
-	return send(r)
+	var in *tokenfile.Response
+	if c.access.file != nil {
+		in, err = c.access.file.Exchange(ctx, r.target, send)
+	} else {
+		in, err = send(r.target, c.access.config.Token)
+	}
+	if err != nil {
+		return nil, reached, err
+	}
+	return responseOf(in), true, nil
 }
 
-func (c *connections) roundTrip(ctx context.Context, base string, r request) (_ *response, reached bool, _ error) {
+func responseOf(in *tokenfile.Response) *response {
+	return &response{status: in.Status, header: in.Header, body: in.Body}
+}
+
+func (c *connections) roundTrip(ctx context.Context, base string, r request) (_ *tokenfile.Response, reached bool, _ error) {
 	var connected atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
 	out, err := c.prepare(httptrace.WithClientTrace(ctx, trace), base, r)
@@ -145,7 +160,7 @@ func (c *connections) roundTrip(ctx context.Context, base string, r request) (_ 
 	if len(body) > maxResponseSize {
 		return nil, true, fmt.Errorf("the response has more than %d bytes", maxResponseSize)
 	}
-	return &response{status: in.StatusCode, header: in.Header, body: body}, true, nil
+	return &tokenfile.Response{Status: in.StatusCode, Header: in.Header, Body: body}, true, nil
 }
 
 func (c *connections) prepare(ctx context.Context, base string, r request) (*http.Request, error) {

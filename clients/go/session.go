@@ -131,7 +131,8 @@ func (s *session) err() error {
 	if reason := s.reason.Load(); reason != nil {
 		return newError(ErrLockLost, NotApplied, "the lock is not held any more: %s", details(*reason).Message)
 	}
-	if refusal := s.client.calls.connections.access.file.problem(); refusal != nil {
+	if in := s.client.calls.connections.access.file.Refusal(); in != nil {
+		refusal := parseRefusal(responseOf(in), request{method: http.MethodGet})
 		return newError(ErrLockLost, NotApplied, "the lock was not renewed in time: %s", refusal.Message)
 	}
 	return newError(ErrLockLost, NotApplied, "the lock was not renewed in time")

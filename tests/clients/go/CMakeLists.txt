@@ -10,7 +10,7 @@ set(go ${CMAKE_CURRENT_SOURCE_DIR}/go ${CMAKE_BINARY_DIR})
 set(driver ${CMAKE_BINARY_DIR}/tests/client_driver_go)
 file(GLOB sources CONFIGURE_DEPENDS ${module}/go.mod ${module}/*.go ${module}/internal/driver/*.go ${module}/internal/lease/*.go
   ${module}/internal/known/*.go ${module}/internal/progress/*.go ${module}/internal/address/*.go ${module}/internal/lifetime/*.go
-  ${module}/internal/groupmap/*.go)
+  ${module}/internal/groupmap/*.go ${module}/internal/tokenfile/*.go)
 add_custom_command(OUTPUT ${driver} DEPENDS ${sources} WORKING_DIRECTORY ${module}
   COMMAND ${go} build -o ${driver} ./internal/driver
   COMMAND ${CMAKE_COMMAND} -E touch ${driver})

@@ -13,8 +13,8 @@ class ReleaseWatch {
  public:
   ReleaseWatch(const std::vector<std::string>& addresses, const std::string& key, Access access);
 
-  // Returns when the lock may be free, and at the latest at `until` or after one long poll. Throws ClientError
-  // if no node has responded by then.
+  // Returns when the lock may be free, and at the latest at `until` or after one long poll. Throws
+  // ClientError if no node has responded by then.
   void await(MonotonicTime until);
 
   Connections& connections() { return connections_; }
