@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "config/config_overrides.hpp"
+#include "config/node_secrets.hpp"
 
 namespace clusterkit {
 namespace {
@@ -102,6 +103,15 @@ void warnOfLoopbackSeeds(const Settings& settings, const ConfigSection& section,
   }
 }
 
+void warnOfMissingSecret(const Settings& settings, const ConfigSection& section,
+                         std::vector<ConfigWarning>& warnings) {
+  if (!section.values.contains("secret_file") || !settings.cluster.secrets.empty()) return;
+  warnings.push_back({placeOf(section, "secret_file"),
+                      "the file does not exist, so this member continues without a cluster secret; " +
+                          missingSecretRemedy(coreOptions(settings, section).text("secret_file")) +
+                          "; then restart the nodes one at a time"});
+}
+
 // Flags override variables, and variables override files.
 int precedenceOf(const ConfigValue& value) {
   if (!value.directory.empty()) return 0;
@@ -138,8 +148,11 @@ std::vector<ConfigWarning> configWarnings(const Settings& settings, net::Resolve
     if (section.kind == "http" || section.kind == "consul" || section.kind == "dns")
       warnOfLoopbackNames(settings, section, names, warnings);
   warnOfLoopbackNames(settings, settings.transport, names, warnings);
-  for (const ConfigSection& section : settings.sections)
-    if (section.kind == "cluster") warnOfLoopbackSeeds(settings, section, names, warnings);
+  for (const ConfigSection& section : settings.sections) {
+    if (section.kind != "cluster") continue;
+    warnOfLoopbackSeeds(settings, section, names, warnings);
+    warnOfMissingSecret(settings, section, warnings);
+  }
   warnOfOverruledKeys(settings, "consensus", settings.plugins.consensus, warnings);
   warnOfOverruledKeys(settings, "transport", settings.plugins.transport, warnings);
   warnOfOverruledKeys(settings, "store", settings.plugins.store, warnings);

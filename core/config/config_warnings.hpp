@@ -16,9 +16,9 @@ struct ConfigWarning {
   std::string reason;
 };
 
-// Warns of a host name of the node that resolves only to loopback, and of a flag or variable that a plugin's
-// own section overrules. Any thread may call this. It waits a fraction of a second for `resolver`, and says
-// nothing about a name that is not resolved by then.
+// Warns of a host name of the node that resolves only to loopback, of a missing secret file, and of a flag or
+// variable that a plugin's own section overrules. Any thread may call this. It waits a fraction of a second
+// for `resolver`, and says nothing about a name that is not resolved by then.
 std::vector<ConfigWarning> configWarnings(const Settings& settings,
                                           net::Resolver& resolver = net::Resolver::system());
 

@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "config/config_overrides.hpp"
+#include "config/node_secrets.hpp"
 #include "config/sections/keys.hpp"
 #include "config/settings_schema.hpp"
 #include "services/spec/check_limits.hpp"
@@ -106,6 +107,7 @@ class SettingsReader {
     settings_.node = readNode(options("node"), folders_);
     settings_.http = readHttp(options("http"));
     settings_.cluster = readCluster(options("cluster"));
+    settings_.cluster.secrets = loadNodeSecrets(options("cluster"), settings_.node.dataDir);
     settings_.plugins = plugins();
     settings_.health = readHealth(options("health"));
     settings_.rebalance = readRebalance(section("rebalance"), options("rebalance"));

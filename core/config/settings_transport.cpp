@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "config/settings.hpp"
+#include "datadir/secret_history.hpp"
 #include "options/written_value.hpp"
 
 namespace clusterkit {
@@ -57,7 +58,7 @@ void addKeys(Settings& settings, const TransportSection& given) {
     throw secretFault(settings, "needs a transport that makes its own keys, and " +
                                     inQuotes(settings.plugins.transport) +
                                     " does not; allowed: transport = zmq or tls");
-  const std::string file = (settings.node.dataDir / "transport.key").string();
+  const std::string file = (settings.node.dataDir / kTransportKeyFile).string();
   if (given.lacksOwn("key_file"))
     settings.transport.values["key_file"] = derivedFrom("cluster.secret_file", file);
   // Unencrypted peers are accepted until the last node has the secret, too.

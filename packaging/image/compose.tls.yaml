@@ -1,4 +1,4 @@
-# TLS and a secret for the three nodes of compose.yaml; docs/operate/install.md makes the files in ./secrets.
+# TLS and your own cluster secret for the three nodes of compose.yaml; docs/operate/install.md makes the files in ./secrets.
 #   docker compose -f compose.yaml -f packaging/image/compose.tls.yaml up --wait
 x-secured: &secured
   depends_on:

@@ -53,6 +53,9 @@ spec:
             # Time for a pod to start on another machine before its copies are placed anew.
             - name: CLUSTERKIT_REBALANCE_GRACE
               value: 2m
+            # A new node does not start without this file.
+            - name: CLUSTER_SECRET_FILE
+              value: /secrets/cluster.secret
           ports:
             - {name: http, containerPort: 8080}
             - {name: transport, containerPort: 9080}
@@ -84,6 +87,12 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+      volumes:
+        # docs/operate/install.md#kubernetes creates the Secret. It is optional here, so that a running cluster
+        # without a secret survives an update.
+        - name: secrets
+          secret: {secretName: clusterkit-secret, optional: true, defaultMode: 288}  # 0440
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -30,6 +30,13 @@ class Entrypoint(unittest.TestCase):
         daemon = variables_of_daemon(NODE_ID="n2", HTTP_PORT="9000", **own)
         self.assertEqual({**daemon, **own}, daemon)
 
+    def test_translates_the_variables_for_access_and_secret_unless_those_of_the_daemon_are_set(self):
+        for key in "CLUSTER_ACCESS", "CLUSTER_SECRET_FILE":
+            own = f"CLUSTERKIT_{key}"
+            self.assertNotIn(own, variables_of_daemon())
+            self.assertEqual(variables_of_daemon(**{key: "short"})[own], "short")
+            self.assertEqual(variables_of_daemon(**{key: "short", own: "own"})[own], "own")
+
     def test_tells_the_command_where_the_node_answers(self):
         for listen, address in {"[::]:7000": "127.0.0.1:7000", "127.0.0.3:7000": "127.0.0.3:7000",
                                 "10.0.0.1:7000, [::1]:7001": "[::1]:7001", "[fd00::1]:7000": "[fd00::1]:7000",
@@ -54,6 +61,18 @@ class Entrypoint(unittest.TestCase):
 
 
 class Compose(unittest.TestCase):
+    def test_each_profile_generates_its_secret_with_its_own_image(self):
+        for profile in None, "etcd":
+            for name, node in manifests.compose_nodes(profile).items():
+                service = manifests.secret_service(node)
+                self.assertEqual(service["image"], node["image"], name)
+                self.assertEqual(service.get("profiles"), node.get("profiles"), name)
+
+    def test_the_open_clusters_are_published_only_on_loopback(self):
+        for name, node in (manifests.compose_nodes() | manifests.compose_nodes("etcd")).items():
+            self.assertEqual(node["environment"]["CLUSTER_ACCESS"], "open", name)
+            self.assertEqual([port.split(":")[0] for port in node["ports"]], ["127.0.0.1"], name)
+
     def test_a_service_can_read_its_bind_mounts_with_selinux(self):
         for file in "compose.yaml", "packaging/image/compose.tls.yaml":
             for name, service in manifests.load(file)["services"].items():

@@ -9,7 +9,7 @@ import unittest
 
 from client import ask
 from containers import HERE, Containers
-from manifests import PodTemplate, compose_services, fill_secret_volumes
+from manifests import PodTemplate, compose_nodes, compose_services, fill_secret_volumes, secret_service
 from nodes import eventually
 
 IMAGE, FOLDER = sys.argv[1:]
@@ -70,8 +70,11 @@ class Pods(Image):
         self.names = self.template.names()
         self.addresses = {}
         self.volumes = tempfile.mkdtemp(dir=FOLDER)
+        [volume] = self.template.pod["volumes"]
+        holders = [f"{name}={self.template.host(name)}" for name in self.names]
+        self.secrets = self.make_secrets(holders, self.template.group, volume["secret"]["defaultMode"]) + "/secrets"
 
-    def start(self, name, address, secrets=None):
+    def start(self, name, address):
         data = f"{self.volumes}/data-{name}"
         if not os.path.exists(data):  # as the orchestrator prepares a volume for fsGroup
             os.mkdir(data)
@@ -81,7 +84,7 @@ class Pods(Image):
         self.addresses[name] = f"{address}:{port}"
         environment = {**self.template.environment(name), "CLUSTERKIT_HTTP_LISTEN": self.addresses[name]}
         host = self.template.host(name)
-        options = self.template.options(name, {"data": data, "secrets": secrets})
+        options = self.template.options(name, {"data": data, "secrets": self.secrets})
         self.containers.start(name, host, address, environment, options)
 
     def expect_ready(self):
@@ -102,11 +105,8 @@ class Pods(Image):
 
     def test_pass_their_probes_with_tls_and_closed_access(self):
         self.template = PodTemplate(secured=True)
-        [volume] = self.template.pod["volumes"]
-        holders = [f"{name}={self.template.host(name)}" for name in self.names]
-        directory = self.make_secrets(holders, self.template.group, volume["secret"]["defaultMode"])
         for number, name in enumerate(self.names, 1):
-            self.start(name, f"127.0.5.{number}", f"{directory}/secrets")
+            self.start(name, f"127.0.5.{number}")
         self.expect_ready()
         self.close_access(self.names[0])
         self.expect_ready()
@@ -153,7 +153,7 @@ class ComposeFile(Image):
         self.expect_healthy(services)
 
     def test_starts_three_nodes_that_are_one_cluster(self):
-        self.expect_one_cluster({name: one for name, one in self.services.items() if "profiles" not in one})
+        self.expect_one_cluster(compose_nodes())
 
     def test_starts_three_nodes_on_etcd_in_its_profile(self):
         """Debian's etcd stands in for the image of etcd, with the same flags."""
@@ -163,7 +163,7 @@ class ComposeFile(Image):
         self.addCleanup(etcd.kill)
         self.containers.image = f"{IMAGE}-etcd"
         self.containers.addresses["etcd"] = "127.0.0.1"
-        self.expect_one_cluster({name: one for name, one in self.services.items() if "profiles" in one})
+        self.expect_one_cluster(compose_nodes("etcd"))
         self.assertEqual(ask("127.0.4.1:8080", "GET", "/v1/status").json()["engine"]["name"], "etcd")
 
     def start(self, services, options_of=lambda _: []):
@@ -183,7 +183,11 @@ class ComposeFile(Image):
             self.containers.call("healthcheck", "run", name)  # that of the image
 
     def expect_one_cluster(self, services):
-        addresses = self.start(services)
+        [node, *_] = services.values()
+        volume = os.path.basename(tempfile.mkdtemp(dir=FOLDER))
+        self.containers.call("run", "--rm", *HERE, f"--volume={volume}:/data", self.containers.image,
+                             *secret_service(node)["command"])
+        addresses = self.start(services, lambda _: [f"--volume={volume}:/cluster:ro"])
         self.expect_healthy(services)
         self.assertEqual(len(ask(addresses[0], "GET", "/nodes").json()["nodes"]), 3)
         self.expect_value_everywhere(addresses)

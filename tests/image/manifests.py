@@ -1,6 +1,7 @@
 """The pods of packaging/kubernetes and the services of compose.yaml, as a container runtime gets them."""
 
 import glob
+import os
 import pathlib
 import re
 import subprocess
@@ -13,6 +14,21 @@ NAMESPACE = "team"
 def load(name):
     with open(name, encoding="utf-8") as file:
         return yaml.safe_load(file)
+
+
+def compose_nodes(profile=None):
+    """Returns the services of compose.yaml that are nodes and belong to this profile."""
+    return {name: one for name, one in compose_services().items()
+            if "hostname" in one and one.get("profiles", [None]) == [profile]}
+
+
+def secret_service(node):
+    """Returns the service that fills the volume with this node's secret before the node starts."""
+    directory = os.path.dirname(node["environment"]["CLUSTERKIT_CLUSTER_SECRET_FILE"])
+    [volume] = [one.split(":")[0] for one in node["volumes"] if one.endswith(f":{directory}:ro")]
+    [(name, service)] = [one for one in compose_services().items() if one[1]["volumes"] == [f"{volume}:/data"]]
+    assert node["depends_on"][name] == {"condition": "service_completed_successfully"}
+    return service
 
 
 def compose_services(secured=False):

@@ -1,11 +1,13 @@
 """The image's scripts in pods with their own networks, without an image. tests/machines/isolate runs this."""
 
+import shutil
 import unittest
 
 from manifests import PodTemplate
 from network import PATH, SOURCE, NetworkTest
 
 IMAGE_PATH = f"{SOURCE}/packaging/image:{PATH}"
+SECRET = "/etc/cluster.secret"
 KUBELET_HOSTS = "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n"
 
 
@@ -43,8 +45,11 @@ class PodNetwork(NetworkTest):
         # The hosts file also does the work of the cluster's DNS.
         hosts = "".join(f"{address}\t{template.host(name)}\t{name}\n" for name, address in addresses.items())
         pods = [self.machine(name, address) for name, address in addresses.items()]
-        variables = {name: {**template.environment(name), "PATH": IMAGE_PATH, "DATA_DIR": "/var/lib/data"}
-                     for name in addresses}
+        variables = {name: {**template.environment(name), "PATH": IMAGE_PATH, "DATA_DIR": "/var/lib/data",
+                            "CLUSTER_SECRET_FILE": SECRET} for name in addresses}
+        pods[0].run(f"clusterkit new secret {SECRET}")
+        for pod in pods[1:]:
+            shutil.copy(pods[0].path(SECRET), pod.path(SECRET))
         for pod in pods:
             pod.write("/etc/hosts", KUBELET_HOSTS + hosts)
             pod.start("entrypoint", "node", **variables[pod.name])
@@ -57,6 +62,12 @@ class PodNetwork(NetworkTest):
         for pod in pods:
             self.succeeds(pod, f"entrypoint clusterkit kv put {pod.name} here", **variables[pod.name])
         self.succeeds(pods[0], "entrypoint clusterkit can-stop", **variables[pods[0].name])
+
+        # The guide's command gives other pods more than discovery.
+        write = f"curl --fail --request PUT --data 1 'http://[{addresses[pods[1].name]}]:8080/v1/kv/outside'"
+        self.assertIn("401", kubelet.attempt(write).stderr)
+        self.succeeds(pods[0], "clusterkit access open")
+        self.succeeds(kubelet, write)
 
 
 if __name__ == "__main__":

@@ -32,6 +32,7 @@ STARTER = (SOURCE / "config/starter.ini").read_text()
 DROP_IN = (SOURCE / "packaging/debian/sharded-server.conf").read_text()
 
 CONFIG = "/etc/clusterkit/clusterkit.ini"
+SECRET = "/etc/clusterkit/cluster.secret"
 DROP_INS = "/etc/systemd/system/clusterkit.service.d"
 # After a node was down, `check` would otherwise fail for a minute, until the primaries are even.
 QUICK_REBALANCE = "Environment=CLUSTERKIT_REBALANCE_EVEN_AFTER=1s\n"
@@ -49,6 +50,14 @@ http {{
 """
 PROXY = "include /etc/nginx/conf.d/*.conf; server { listen 80; location / { proxy_pass http://web; } }"
 WEB_SERVER = 'server { listen [::]:7000 ipv6only=off; return 200 "$hostname $server_addr"; }'
+
+
+def share_secret(machines: list[Machine]) -> None:
+    """Runs the install guide's command on the first machine, and copies the secret to the others."""
+    machines[0].run(block(CLUSTER, "bash"))
+    for machine in machines[1:]:
+        machine.path(SECRET).parent.mkdir(exist_ok=True)
+        shutil.copy(machines[0].path(SECRET), machine.path(SECRET))
 
 
 def reconfigure(machine: Machine, config: str) -> None:
@@ -115,6 +124,10 @@ class Guides(NetworkTest):
         for machine in machines:
             machine.run(stop)
             machine.write(CONFIG, self.adapted(block(CLUSTER, "ini")))
+        refused = servers[0].attempt(f"clusterkitd --config {CONFIG}")
+        self.assertEqual(refused.returncode, 2)
+        self.assertRegex(refused.stderr, f"^.*does not exist.*run: clusterkit new secret {SECRET}\n$")
+        share_secret(machines)
         for host in hosts:
             host.write(f"{DROP_INS}/override.conf", block(APPLICATION_HOSTS, "ini"))
         for machine in reversed(machines):
@@ -197,8 +210,9 @@ class Guides(NetworkTest):
 
     def test_the_starter_file_forms_a_cluster_after_the_edits_that_it_names(self) -> None:
         config = re.sub(r"^(id|listen) = .*\n", "", STARTER, flags=re.M).replace("_factor = 1", "_factor = 3")
-        config = re.sub(r"^; ?(id =|listen =|seeds =)", r"\1", config, flags=re.M)
+        config = re.sub(r"^; ?(id =|listen =|seeds =|secret_file =)", r"\1", config, flags=re.M)
         machines = self.machines_named(SERVERS)
+        share_secret(machines)
         for machine in machines:
             machine.write(CONFIG, self.adapted(config))
             machine.run("systemctl start clusterkit")
@@ -207,6 +221,7 @@ class Guides(NetworkTest):
     def test_a_floating_address_does_not_change_the_selected_one(self) -> None:
         [machine] = self.machines_named(["server-1"])
         machine.write(CONFIG, self.adapted(block(CLUSTER, "ini")))
+        share_secret([machine])
         show = f"clusterkitd --config {CONFIG} --print-config"
         machine.run(f"ip address add {self.address(99)} dev eth0")
         if ":" in self.address(1):

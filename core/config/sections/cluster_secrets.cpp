@@ -1,5 +1,8 @@
 #include "config/sections/cluster_secrets.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <stdexcept>
 
@@ -49,6 +52,9 @@ std::vector<std::string> readClusterSecrets(const fs::path& file) {
   if (!fs::exists(status)) throw std::invalid_argument("cannot be opened: " + error.message());
   if ((status.permissions() & fs::perms::others_all) != fs::perms::none)
     throw std::invalid_argument("is open to every user of this machine; run: chmod o= " + file.string());
+  if (::faccessat(AT_FDCWD, file.c_str(), R_OK, AT_EACCESS) != 0)
+    throw std::invalid_argument("cannot be read by this user; run: chgrp " + std::to_string(::getegid()) +
+                                " " + file.string() + " && chmod 0640 " + file.string());
   return parseClusterSecrets(readSecretFile(file));
 }
 

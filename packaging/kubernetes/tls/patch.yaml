@@ -1,4 +1,5 @@
-# A JSON patch for statefulset.yaml: TLS and a secret, from the Secret `clusterkit`. docs/operate/install.md makes it.
+# A JSON patch for statefulset.yaml: TLS and the cluster secret, both from the Secret `clusterkit`, which takes the place
+# of `clusterkit-secret`. docs/operate/install.md creates it.
 - op: add
   path: /spec/template/spec/containers/0/env/-
   value: {name: CLUSTERKIT_HTTP_TLS_CERTIFICATE, value: /secrets/$(CLUSTERKIT_NODE_ID).pem}
@@ -14,10 +15,7 @@
 - op: add
   path: /spec/template/spec/containers/0/env/-
   value: {name: CLUSTERKIT_CLUSTER_SECRET_FILE, value: /secrets/cluster.secret}
-- op: add
-  path: /spec/template/spec/containers/0/volumeMounts/-
-  value: {name: secrets, mountPath: /secrets, readOnly: true}
-- op: add
+- op: replace
   path: /spec/template/spec/volumes
   value: [{name: secrets, secret: {secretName: clusterkit, defaultMode: 288}}]  # 0440
 # Existing certificates may lack the namespace, so the nodes advertise it only with qualified-names.yaml.
