@@ -28,7 +28,8 @@ struct Wanted {
   Definitions definitions = Definitions::Hidden;
 };
 
-// Its routes run on the HTTP loop, and write large lists on the render thread. `api` and `gate` must outlive it.
+// Its routes run on the HTTP loop, and write large lists on the render thread. `api` and `gate` must outlive
+// it.
 class CatalogHandler {
  public:
   CatalogHandler(const facade::Cluster& api, const http::AccessGate& gate, std::string datacenter)

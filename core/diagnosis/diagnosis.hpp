@@ -192,8 +192,8 @@ struct Subject {
 };
 
 // Returns the subjects in a fixed order. "engine" appears only if the consensus has one, "voters" if nodes
-// vote, "quotas" while a quota is almost used up, "access" if it has warnings, and "expiry" if something expires. A
-// "service" with findings moves ahead of "sinks" and "partitions", which show its consequences.
+// vote, "quotas" while a quota is almost used up, "access" if it has warnings, and "expiry" if something
+// expires. A "service" with findings moves ahead of "sinks" and "partitions", which show its consequences.
 std::vector<Subject> diagnose(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

@@ -19,9 +19,10 @@
 
 namespace clusterkit {
 
-// MemberMachines follows the hosts that the members advertise, or the seeds until the node has a state. It looks
-// names up when a member joins, restarts or goes down, and then at growing intervals of up to a minute, because a
-// name server may be slow to learn a new address. It does nothing once the cluster is open or closed.
+// MemberMachines follows the hosts that the members advertise, or the seeds until the node has a state. It
+// looks names up when a member joins, restarts or goes down, and then at growing intervals of up to a minute,
+// because a name server may be slow to learn a new address. It does nothing once the cluster is open or
+// closed.
 //
 // Use it on the node loop, except for machineOf().
 class MemberMachines final : public ClusterObserver {

@@ -108,7 +108,8 @@ class ScriptSecrets {
   std::vector<std::string> all() const { return {secrets_.begin(), secrets_.end()}; }
 
  private:
-  // Output is logged by lines, and a shell may escape line ends and tabs. So each line is a secret of its own.
+  // Output is logged by lines, and a shell may escape line ends and tabs. So each line is a secret of its
+  // own.
   void addLines(const std::string& value) {
     for (std::string& line : splitSecrets({value}, "\r\n\t")) secrets_.insert(std::move(line));
   }

@@ -1,6 +1,6 @@
 // Decides which parts of a script's environment and arguments are masked in its output (secret_mask.hpp).
-// Anything may be a password, so everything is masked unless it is evidently not one. The rule is specified in
-// docs/reference/sinks.md, under "Secrets in output". Any thread may call the function.
+// Anything may be a password, so everything is masked unless it is evidently not one. The rule is specified
+// in docs/reference/sinks.md, under "Secrets in output". Any thread may call the function.
 #pragma once
 
 #include <map>

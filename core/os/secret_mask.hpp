@@ -1,6 +1,6 @@
 // Hides secrets in the output of another program, before that output is logged or becomes part of an error.
-// The functions are pure. They ignore a secret of fewer than four bytes: it would match ordinary text, and the
-// remaining letters of that text would reveal it.
+// The functions are pure. They ignore a secret of fewer than four bytes: it would match ordinary text, and
+// the remaining letters of that text would reveal it.
 #pragma once
 
 #include <string>

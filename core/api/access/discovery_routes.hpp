@@ -8,7 +8,8 @@
 
 namespace clusterkit::http {
 
-// `pattern` is that of a route on the API's port or on Consul's. Routes that need no permission are not listed.
+// `pattern` is that of a route on the API's port or on Consul's. Routes that need no permission are not
+// listed.
 bool isDiscovery(Method method, std::string_view pattern);
 
 }  // namespace clusterkit::http

@@ -14,7 +14,8 @@
 
 namespace clusterkit::http {
 
-// A warning begins at most this long before a token expires. packaging/monitoring/alerts.yml has the same time.
+// A warning begins at most this long before a token expires. packaging/monitoring/alerts.yml has the same
+// time.
 inline constexpr std::chrono::days kTokenWarning{14};
 
 struct ExpiringToken {
@@ -30,8 +31,9 @@ class TokenUses {
  public:
   // Records a use of the secret with this hash, which belongs to the token `name` in `tokens`.
   void note(const AccessTokens& tokens, std::string_view name, std::string_view hash, WallTime now);
-  // Returns the secrets in the last fifth of their lifetime or overlap that were used within two fifths of it,
-  // and expired ones that were tried in the last ten minutes. At most 20 are returned, the most urgent first.
+  // Returns the secrets in the last fifth of their lifetime or overlap that were used within two fifths of
+  // it, and expired ones that were tried in the last ten minutes. At most 20 are returned, the most urgent
+  // first.
   std::vector<ExpiringToken> expiring(const AccessTokens& tokens, WallTime now) const;
 
  private:

@@ -84,7 +84,7 @@ const AccessToken& tokenNamed(const ClusterState& state, const std::string& name
 }
 
 // Returns 0 if the field is absent.
-Duration durationIn(const JsonBody& body, const std::string& field) {
+Duration parseDurationField(const JsonBody& body, const std::string& field) {
   const auto text = body.text(field);
   if (!text) return {};
   const Duration duration = parseDuration(*text).value_or(Duration::zero());
@@ -104,8 +104,8 @@ CreateToken parseCommand(const JsonBody& body, const std::string& name) {
   if (command.rules.empty())
     refuseRequest(
         "specify the token's permissions, such as {\"rules\":[\"nodes=read\",\"values:app/=write\"]}");
-  command.lifetime = durationIn(body, "expires_in");
-  command.overlap = durationIn(body, "overlap");
+  command.lifetime = parseDurationField(body, "expires_in");
+  command.overlap = parseDurationField(body, "overlap");
   return command;
 }
 

@@ -36,8 +36,8 @@ struct AccessSettings {
 // Machine says whose address a client has. It is Unknown while the name of a member is being looked up.
 enum class Machine : std::uint8_t { Member, Stranger, Unknown };
 
-// The settings and counters that the gates of all HTTP threads of a node share. The functions and plain values
-// are fixed before a server starts; the other members are thread-safe.
+// The settings and counters that the gates of all HTTP threads of a node share. The functions and plain
+// values are fixed before a server starts; the other members are thread-safe.
 struct AccessControl {
   explicit AccessControl(ClientLimits::Notice limited = {}) : limits(std::move(limited)) {}
 

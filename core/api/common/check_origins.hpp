@@ -1,5 +1,5 @@
-// Records from which machine health checks are registered (services/spec/check_origin.hpp), for both the native
-// API and Consul's.
+// Records from which machine health checks are registered (services/spec/check_origin.hpp), for both the
+// native API and Consul's.
 #pragma once
 
 #include <span>
@@ -9,9 +9,9 @@
 
 namespace clusterkit::http {
 
-// Sets the origin of the `checks` that `request` registers, once the feature level allows that. `node` is going
-// to run them. At any level, it throws RequestError if a check is remote for that node, and names a loopback
-// address that this node's `checks.targets` does not allow.
+// Sets the origin of the `checks` that `request` registers, once the feature level allows that. `node` is
+// going to run them. At any level, it throws RequestError if a check is remote for that node, and names a
+// loopback address that this node's `checks.targets` does not allow.
 void recordOrigins(const Cluster& api, const facade::ServiceApi& services, const Request& request,
                    const NodeId& node, std::span<ServiceCheck> checks);
 

@@ -54,8 +54,8 @@ struct AccessToken {
   // and nullopt if it is no secret of this token. An empty hash stands for a certificate.
   std::optional<WallTime> expiryOf(std::string_view hash) const;
   bool expired(WallTime now) const { return expiresAt != WallTime{} && expiresAt <= now; }
-  // Returns the time with which a node compares this token's expiries. If its clock was set back, a token that
-  // had expired by `lastStamp`, the newest timestamp of the state, stays expired until AdjustClock has
+  // Returns the time with which a node compares this token's expiries. If its clock was set back, a token
+  // that had expired by `lastStamp`, the newest timestamp of the state, stays expired until AdjustClock has
   // corrected its dates.
   WallTime judgedAt(WallTime now, WallTime lastStamp) const {
     return createdAt > now ? std::max(now, lastStamp) : now;
