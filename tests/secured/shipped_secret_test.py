@@ -39,7 +39,10 @@ class ShippedSecret(NodeTest):
             node.spawn("entrypoint")
         for node in nodes:
             node.await_ready()
-            eventually(lambda: self.cli(node, "kv", "put", "greeting", "hello").returncode == 0, what="it takes writes")
+            self.await_write(node)
+
+    def await_write(self, node):
+        eventually(lambda: self.cli(node, "kv", "put", "greeting", "hello").returncode == 0, what="it accepts writes")
 
     def cluster_without_secret(self):
         nodes = [self.node(number) for number in (1, 2, 3)]
