@@ -51,7 +51,10 @@ class ManualCluster(Cluster):
         # These machines share one loopback interface. tests/machines runs the file unchanged.
         text = text.replace("127.0.0.1:8080, ", "").replace("${system.address.10.0.0.0/24}", machine.host)
         text = re.sub("seeds = .*", "seeds = " + ", ".join(self.seeds), text)
-        (machine.directory / "node.ini").write_text(text)
+        secret = machine.directory / "cluster.secret"
+        secret.write_text("0123456789abcdef" * 2)
+        secret.chmod(0o600)
+        (machine.directory / "node.ini").write_text(text.replace("/etc/clusterkit/cluster.secret", str(secret)))
         return machine
 
     def server_command(self, machine):

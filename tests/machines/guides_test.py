@@ -184,6 +184,7 @@ class Guides(NetworkTest):
 
     def test_the_sharding_guide_copies_data_between_machines(self) -> None:
         machines = self.machines_named(SERVERS)
+        share_secret(machines)
         for machine in machines:
             machine.write(CONFIG, self.adapted(block(SHARDING, "ini")))
             for script in "check.sh", "hook.sh":
