@@ -126,7 +126,8 @@ void Api::handle(const Request& request, Responder& responder) {
     return callEndpoint(cluster_, route->endpoint, call, clusterDeadline());
   const auto afterBarrier = [this, route](Call& again) {
     requireCurrentState(again);  // The node may still be replaying its log.
-    if (isClientAhead(cluster_, again.request) && mayReportOldCopy(cluster_, again))
+    if (isClientAhead(cluster_, again.request) && mayReportOldCopy(cluster_, again) &&
+        !gate_.isStranger(again.request))
       cluster_.local.reportOldCopy();
     route->endpoint(again);
   };

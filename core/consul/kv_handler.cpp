@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "api/common/list_size.hpp"
+#include "api/common/session_permissions.hpp"
 #include "cluster/model/consul_values.hpp"
 #include "consul/reads.hpp"
 #include "consul/wire/entries.hpp"
@@ -124,6 +125,7 @@ void KvHandler::put(http::Call& call) const {
   if (parameters.has("acquire")) {
     change.kind = Kind::Lock;
     change.session = parameters.text("acquire");
+    http::authorizeSession(call, *api_.reader.state(), http::SessionUse::Lock, change.session);
     Respond response = answerFor(change.session);
     return proposeLocks(api_, call, ChangeConsulValues{{std::move(change)}}, std::move(response));
   }

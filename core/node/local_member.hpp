@@ -49,7 +49,7 @@ class LocalMember {
   StatusTracker& status() { return status_; }
   ServiceAgent& services() { return services_; }
   AccessMemory& accessMemory() { return accessMemory_; }
-  const MemberMachines& machines() const { return machines_; }
+  MemberMachines& machines() { return machines_; }
 
  private:
   ClusterFacts describeCluster(EventLoop& loop) const;

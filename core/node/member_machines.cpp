@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/lookup.hpp"
+#include "net/resolver.hpp"
 
 namespace clusterkit {
 namespace {
@@ -19,9 +19,13 @@ std::string_view plainAddress(std::string_view address) {
 
 }  // namespace
 
-std::vector<std::string> MemberMachines::lookUpBySystem(const std::string& host) try {
+std::vector<std::string> MemberMachines::lookUpBySystem(const std::string& host,
+                                                        const std::atomic<bool>& isStopped) try {
+  const auto cancellation = [&isStopped] {
+    if (isStopped) throw net::LookupError("the node is stopping");
+  };
   std::vector<std::string> addresses;
-  for (const net::SocketAddress& found : net::lookUp({host, 1}))
+  for (const net::SocketAddress& found : net::Resolver::system().resolve({host, 1}, cancellation))
     addresses.emplace_back(plainAddress(found.host()));
   return addresses;
 } catch (const net::LookupError&) {
@@ -71,7 +75,8 @@ void MemberMachines::follow(Hosts hosts) {
       host.isCurrent = known->second.isCurrent && known->second.boots == host.boots;
     }
     if (net::isIpAddress(name)) {
-      if (host.addresses.empty()) host.addresses = lookUpBySystem(name);  // This only normalizes the text.
+      if (host.addresses.empty())
+        host.addresses = lookUpBySystem(name, *isStopped_);  // This only normalizes the text.
       host.isCurrent = true;
     }
     needsLookup = needsLookup || !host.isCurrent;
@@ -93,13 +98,16 @@ void MemberMachines::lookUpNames() {
   std::ranges::stable_sort(names, {}, [](const auto& entry) {
     return std::pair(entry.second.boots.empty(), entry.second.isCurrent);
   });
-  isLookingUp_ = workers_.tryRun([this, names, lookUp = lookUp_, isGone = isGone_, loop = mailbox_.sender()] {
-    for (const auto& entry : names) {
-      if (*isGone) return;
-      loop.post([this, entry, found = lookUp(entry.first)] { takeResult(entry.first, entry.second, found); });
-    }
-    loop.post([this] { endRound(); });
-  });
+  isLookingUp_ =
+      workers_.tryRun([this, names, lookUp = lookUp_, isStopped = isStopped_, loop = mailbox_.sender()] {
+        for (const auto& entry : names) {
+          if (*isStopped) return;
+          loop.post([this, entry, found = lookUp(entry.first, *isStopped)] {
+            takeResult(entry.first, entry.second, found);
+          });
+        }
+        loop.post([this] { endRound(); });
+      });
   if (!isLookingUp_) nextRound_.startAfter(kFirstPause);
 }
 

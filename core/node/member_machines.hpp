@@ -27,17 +27,21 @@ namespace clusterkit {
 // Use it on the node loop, except for machineOf().
 class MemberMachines final : public ClusterObserver {
  public:
-  // This runs on a worker and may block. It returns no address if the lookup fails.
-  using LookUp = std::function<std::vector<std::string>(const std::string& host)>;
-  static std::vector<std::string> lookUpBySystem(const std::string& host);
+  // This runs on a worker and may block. It returns no address if the lookup fails, or once `isStopped` is
+  // set.
+  using LookUp =
+      std::function<std::vector<std::string>(const std::string& host, const std::atomic<bool>& isStopped)>;
+  static std::vector<std::string> lookUpBySystem(const std::string& host, const std::atomic<bool>& isStopped);
 
   // `loop` and `workers` must outlive the object.
   MemberMachines(EventLoop& loop, Workers& workers, const std::vector<Address>& seeds,
                  LookUp lookUp = lookUpBySystem);
-  ~MemberMachines() override { *isGone_ = true; }
+  ~MemberMachines() override { stop(); }
   MemberMachines(const MemberMachines&) = delete;
   MemberMachines& operator=(const MemberMachines&) = delete;
 
+  // Ends the lookups at once, so that the workers can finish. Any thread may call it.
+  void stop() { *isStopped_ = true; }
   // Classifies the numeric address of a client. Any thread may call it.
   http::Machine machineOf(std::string_view address) const;
 
@@ -70,7 +74,7 @@ class MemberMachines final : public ClusterObserver {
   Duration pause_{};
   bool isLookingUp_ = false;
   Published<Addresses> addresses_{std::make_unique<const Addresses>()};
-  const std::shared_ptr<std::atomic<bool>> isGone_ = std::make_shared<std::atomic<bool>>(false);
+  const std::shared_ptr<std::atomic<bool>> isStopped_ = std::make_shared<std::atomic<bool>>(false);
   LoopMailbox mailbox_;
   LoopTimer nextRound_;
 };

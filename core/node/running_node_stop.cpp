@@ -60,6 +60,7 @@ void RunningNode::stop() {
     thread_.join();
     if (member_) member_->services().stop();
   }
+  if (member_) member_->machines().stop();
   base_.workers.finish();  // they use what is about to be destroyed
   base_.diskWorker.finish();
   startup_.folder().release();

@@ -41,11 +41,11 @@ class MemberMachinesTest : public StateFixture {
   test::HeldWorkers workers_;
   std::map<std::string, std::string> names_;
   int lookups_ = 0;
-  MemberMachines machines_{loop_, workers_, {{"10.0.0.7", 8080}}, [this](const std::string& host) {
-                             ++lookups_;
-                             return names_.contains(host) ? std::vector{names_[host]}
-                                                          : std::vector<std::string>();
-                           }};
+  MemberMachines machines_{
+      loop_, workers_, {{"10.0.0.7", 8080}}, [this](const std::string& host, const std::atomic<bool>&) {
+        ++lookups_;
+        return names_.contains(host) ? std::vector{names_[host]} : std::vector<std::string>();
+      }};
 };
 
 TEST_F(MemberMachinesTest, SeedsCountUntilTheMembersAreKnown) {
@@ -77,6 +77,13 @@ TEST_F(MemberMachinesTest, OnlyALiveMemberKeepsItsAddressWithoutAName) {
   apply(SetNodeStatus{pod.spec.member, pod.incarnation, NodeStatus::Down, now_, {}, state().mapEpoch()});
   passSeconds(2);
   EXPECT_EQ(machines_.machineOf("10.0.0.2"), Machine::Stranger);
+}
+
+TEST_F(MemberMachinesTest, StartsNoLookupAfterItsStop) {
+  createWithPod();
+  machines_.stop();
+  passSeconds(5);
+  EXPECT_EQ(lookups_, 0);
 }
 
 TEST_F(MemberMachinesTest, LooksUpOnceAMinuteAndStopsWithTheProtection) {

@@ -38,11 +38,18 @@ void requireFresh(Freshness freshness) {
   refuse(ErrorCode::notReady, "this node has just started and has not loaded the permissions yet");
 }
 
-// Prometheus and joining nodes may use any name. Only a browser sends Origin, and it does so with every POST.
-bool takesAnyHost(const Route& route, const Request& head) {
-  if (route.need.isOnlyForNodes()) return head.headers.find("Origin") == nullptr;
-  return route.pattern == "/metrics" ||
+// Tells whether the request is one that a node sends before it is a member.
+bool isPartOfJoin(const Route& route, const Request& head) {
+  return route.need.isOnlyForNodes() ||
          (route.pattern == "/v1/status" && head.headers.find(kAskerHeader) != nullptr);
+}
+
+// Prometheus and joining nodes may use any name. A web page cannot pose as a node, because it cannot keep its
+// browser from sending these headers.
+bool takesAnyHost(const Route& route, const Request& head) {
+  const bool mayBeBrowser =
+      head.headers.find("Origin") != nullptr || head.headers.find("Accept-Encoding") != nullptr;
+  return route.pattern == "/metrics" || (isPartOfJoin(route, head) && !mayBeBrowser);
 }
 
 // Tells whether permissions depend on a certificate's name. If they do not, all certificates have the same
@@ -81,7 +88,10 @@ void catchUpForAccess(const Cluster& cluster, Responder& responder) {
 void AccessGate::check(const Route& route, const Request& head, Freshness freshness) const {
   if (route.need.isNothing()) return;
   if (isBetweenNodes(route, head)) {
-    if (!control_->settings.read()->hasSecret) checkHost(route, head, *cluster_.state());
+    if (control_->settings.read()->hasSecret) return;
+    const auto state = cluster_.state();
+    checkHost(route, head, *state);
+    if (!isPartOfJoin(route, head)) checkProtection(route, head, *state, freshness);
     return;
   }
   checkRule(route, head, freshness);
@@ -221,7 +231,7 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
   if (!expiry) {
     // The token may just have been created or replaced through another node.
     if (!shown.name.empty()) requireFresh(freshness);
-    fail("this token was revoked or replaced, or is not known here");
+    fail("this token is not known here: it was revoked or replaced, or was never valid");
   }
   const WallTime now = std::chrono::system_clock::now();
   if (*expiry != WallTime::max()) control_->tokenUses.note(state.tokens, shown.name, hash, now);

@@ -41,7 +41,8 @@ RequiredAccess sessionAccess(SessionUse use) {
     case SessionUse::End:
       return RequiredAccess::byHandler(AccessRight::Write,
                                        "values:{each locked key}=write or services=write");
-    case SessionUse::Create: break;
+    case SessionUse::Create:
+    case SessionUse::Lock: break;
   }
   return RequiredAccess::byHandler(AccessRight::Write, "values:{any key}=write or services=write");
 }

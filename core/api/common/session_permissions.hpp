@@ -17,6 +17,7 @@ enum class SessionUse : std::uint8_t {
   Create,
   Show,   // The session must hold no lock, or one whose key the caller may write.
   Renew,  // The rule of Show applies.
+  Lock,   // So it does here, or a further lock would let a caller renew another client's session.
   End,    // The caller must be permitted to write the key of every lock.
 };
 

@@ -3,6 +3,7 @@
 #include "api/common/caller_permissions.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
+#include "api/common/session_permissions.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/values/routes.hpp"
 #include "api/values/transaction_json.hpp"
@@ -225,6 +226,7 @@ void KvHandler::put(Call& call) const {
 }
 
 void KvHandler::acquire(Call& call, AcquireLock wish) const {
+  authorizeSession(call, *api_.reader.state(), SessionUse::Lock, wish.session);
   WriteOptions options = writeOptions(call);
   auto done = answerWrite(call.responder,
                           [key = wish.key](const Outcome& outcome) { return acquired(key, outcome); });

@@ -74,6 +74,7 @@ TEST_F(LimitedTokens, CannotUseASessionThatHoldsOnlyOtherKeys) {
   expectLacks(get(path, cron_), "values:billing=write");
   expectLacks(post(path + "/renew", "", cron_), "values:billing=write");
   expectLacks(request("DELETE", path, "", cron_), "values:billing=write");
+  expectLacks(put("/v1/kv/jobs/a?acquire=" + id, "", cron_), "values:billing=write");
   expectLacks(get("/v1/sessions", cron_), "services=read");
   expectLacks(get("/v1/locks", cron_), "services=read");
 

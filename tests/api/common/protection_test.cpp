@@ -84,6 +84,17 @@ TEST_F(Protection, AStrangerGetsDiscoveryAndNothingElse) {
   }
 }
 
+TEST_F(Protection, WhoeverPosesAsANodeGetsOnlyWhatAJoinNeeds) {
+  Request head = requestFrom(kStranger, {{kAskerHeader, "x"}, {"Host", "seed.example.com"}});
+  head.path = "/v1/status";
+  EXPECT_EQ(admit(head), kAdmitted);
+  head.headers.add("Accept-Encoding", "gzip");
+  EXPECT_THAT(admit(head), StartsWith("403 the host name")) << "a web page sends it";
+  head = requestFrom(kStranger, {{kAskerHeader, "x"}});
+  head.path = "/v1/sinks";
+  EXPECT_THAT(admit(head), StartsWith("401 this cluster is protected"));
+}
+
 TEST_F(Protection, ATokenWorksFromAnywhereAndOnlyAValidOne) {
   EXPECT_EQ(admit(requestFrom(kStranger, {bearer("root", "r")})), kAdmitted);
   EXPECT_THAT(admit(requestFrom(kStranger, {bearer("root", "x")})), StartsWith("401"));
