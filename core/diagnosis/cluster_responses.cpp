@@ -89,6 +89,7 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeRes
   for (const JsonBody& one : status.objects("expiring_tokens"))
     node.expiringTokens.push_back(
         {textIn(one, "name"), one.flag("former_secret") == true, one.requiredNumber("seconds_left")});
+  if (const auto forming = status.object("forming")) node.waitsFor = textIn(*forming, "waits_for");
   node.access = textIn(status, "access");
   node.exposure = textIn(status, "exposure");
   if (const auto hosts = status.object("unchecked_hosts")) node.uncheckedHosts = hosts->texts("seen");

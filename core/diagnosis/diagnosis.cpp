@@ -87,14 +87,19 @@ Subject leaderOf(const ClusterResponse& cluster) {
              cluster.engine->name}};
   // A member that has restarted without a quorum may not know its own record either.
   const bool mayBeNew = cluster.nodes.size() == 1 && cluster.nodes.front().status.empty();
-  return {"leader",
-          "none",
-          {std::string("no leader is known, so writes are refused: ") +
-           (mayBeNew ? "if this node is new, check that cluster.seeds has the HTTP addresses of running "
-                       "nodes; otherwise "
-                     : "") +
-           "a majority of the voters must be up and reach each "
-           "other; if the quorum is lost permanently, see docs/operate/recovery.md"}};
+  Subject subject{
+      "leader",
+      "none",
+      {std::string("no leader is known, so writes are refused: ") +
+       (mayBeNew ? "if this node is new, check that cluster.seeds has the HTTP addresses of running "
+                   "nodes; otherwise "
+                 : "") +
+       "a majority of the voters must be up and reach each "
+       "other; if the quorum is lost permanently, see docs/operate/recovery.md"}};
+  if (mayBeNew && !cluster.nodes.front().waitsFor.empty())
+    subject.findings.insert(subject.findings.begin(),
+                            "this node waits to join: " + cluster.nodes.front().waitsFor);
+  return subject;
 }
 
 Subject votersOf(const ClusterResponse& cluster) {
@@ -114,7 +119,17 @@ Subject votersOf(const ClusterResponse& cluster) {
   subject.addWarning(lastVoterWarning(cluster));
   if (silent.empty()) return subject;
   const std::string who = allOf(silent) + (silent.size() == 1 ? " does not respond: " : " do not respond: ");
-  if (live < majority)
+  // A leader would have stepped down, or marked them down, so the fault lies between them and the caller.
+  const bool areInContact =
+      !cluster.leader.empty() && std::ranges::all_of(silent, [&cluster](const std::string& id) {
+        const NodeResponse* node = findNode(cluster, id);
+        return node != nullptr && !isAway(*node);
+      });
+  if (live < majority && areInContact)
+    subject.findings.push_back(
+        allOf(silent) +
+        " cannot be inspected from here, but the cluster still has a leader: see 'nodes' for the reason");
+  else if (live < majority)
     subject.findings.push_back(who +
                                "there is no quorum, and writes are refused until they are back; if they are "
                                "lost, see docs/operate/recovery.md");

@@ -124,6 +124,7 @@ struct NodeResponse {
   // This is set if the node accepts every host name, and lists those that a check would have refused.
   std::optional<std::vector<std::string>> uncheckedHosts = {};
   std::vector<TokenExpiryResponse> expiringTokens = {};
+  std::string waitsFor = {};  // This says why a new node has not joined a cluster yet.
 };
 
 struct QuotaResponse {

@@ -146,6 +146,21 @@ TEST_F(Diagnosis, ANodeThatNobodyReachesByHttpIsNamedWithItsAddress) {
   EXPECT_THAT(of("nodes").findings, IsEmpty()) << "it was drained";
 }
 
+TEST_F(Diagnosis, VotersThatRefuseTheCallerAreNoLostQuorum) {
+  node(2).silence = node(3).silence = "this operator token belongs to another node";
+  EXPECT_THAT(of("voters").findings, ElementsAre(HasSubstr("n2, n3 cannot be inspected from here")));
+  cluster_.leader.clear();
+  EXPECT_THAT(of("voters").findings, ElementsAre(HasSubstr("there is no quorum")));
+}
+
+TEST_F(Diagnosis, ANewNodeSaysFirstWhatItWaitsFor) {
+  cluster_.leader.clear();
+  cluster_.nodes.resize(1);
+  node(1).status = {};
+  node(1).waitsFor = "it has another secret";
+  EXPECT_EQ(of("leader").findings.front(), "this node waits to join: it has another secret");
+}
+
 TEST_F(Diagnosis, WhatANodeSaysOfItselfIsPassedOn) {
   node(1).problem = "this is a copy";
   node(2).warnings = {"a second cluster at n9:8080"};

@@ -68,8 +68,8 @@ void ClientLimits::refuse(std::unique_lock<std::mutex> lock, const std::string& 
   lock.unlock();
   if (isNews && notice_) notice_(client, what);
   Error error{ErrorCode::tooManyRequests,
-              what == kLogins ? "too many failed logins from this address: the token may have been revoked or "
-                                "replaced; use a valid one, or wait a minute"
+              what == kLogins ? "too many failed logins from this address: the token may have expired, or "
+                                "been revoked or replaced; use a valid one, or wait a minute"
                               : "more writes from this address than http.max_writes_per_second allows",
               Applied::no};
   error.retryAfter = std::chrono::ceil<std::chrono::seconds>(until - now);

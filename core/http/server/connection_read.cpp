@@ -143,6 +143,8 @@ void Connection::onHead(MonotonicTime now) {
   parser_.setServer(destination_, socket_.secured());
   // No idle connection outlives its certificate: the client comes back with a new one.
   if (socket_.secured() && socket_.client().endsWithin(environment_.options.idleTimeout)) lastRequest_ = true;
+  // Nor does a plain connection outlive the reload that makes the port require TLS.
+  if (!socket_.secured() && environment_.options.tls && !environment_.options.alsoPlain) lastRequest_ = true;
   const Request& head = parser_.request();
   if (auto admission = admissionOf(head, !turnedAway_)) return applyAdmission(*std::move(admission), now);
   awaitsAdmission_ = true;

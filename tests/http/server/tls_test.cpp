@@ -79,6 +79,20 @@ TEST_F(HttpTls, APlainRequestIsAdvisedToUseTls) {
   EXPECT_EQ(clientOf(server, trusting()).get("/hello").status, 200);
 }
 
+TEST_F(HttpTls, APlainConnectionEndsWithItsNextRequestOnceTlsIsRequired) {
+  ServerOptions both = withTls();
+  both.alsoPlain = true;
+  TestServer server(both);
+  RawClient client(server.port());
+  client.send(get("/hello"));
+  ASSERT_TRUE(client.receive());
+  both.alsoPlain = false;
+  server.server().limit(both);
+  ASSERT_TRUE(eventually([&] { return exchange(server.port(), get("/hello")).status == 400; }));
+  client.send(get("/hello"));
+  EXPECT_EQ(client.receive().value_or(RawResponse()).header("Connection"), "close");
+}
+
 TEST_F(HttpTls, AClientOfTlsLearnsThatAPortHasNone) {
   TestServer plain;
   EXPECT_THAT(errorOf(clientOf(plain, trusting())), HasSubstr(": it speaks no TLS there"));
