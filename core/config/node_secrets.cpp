@@ -13,7 +13,7 @@ namespace clusterkit {
 
 std::vector<std::string> loadNodeSecrets(const CheckedOptions& cluster, const fs::path& dataDir) try {
   if (!cluster.has("secret_file")) return {};
-  const std::string file = cluster.text("secret_file");
+  const std::string& file = cluster.text("secret_file");
   std::error_code error;  // readClusterSecrets() reports any error other than a missing file.
   if (fs::status(file, error).type() != fs::file_type::not_found) return readClusterSecrets(file);
   if (isMemberWithoutSecret(dataDir)) return {};

@@ -290,8 +290,12 @@ class LaterCommands : public CommandScript {
     const std::vector<AccessRule> rules{{AccessArea::Nodes, AccessRight::Read}};
     run(CreateToken{"renewed", std::string(kSecretHashBytes, 'a'), rules, 24h});
     runThrice(CreateToken{"renewed", std::string(kSecretHashBytes, 'b'), rules, 24h, true, 1h});
-    history_.add(
-        commandOf(CreateCluster{*state().facts, fullSpec(9), 8, {}, true, true}, ""));  // It is refused.
+    const CreateCluster refused{.facts = *state().facts,
+                                .firstNode = fullSpec(9),
+                                .level = 8,
+                                .accessProtected = true,
+                                .checksHost = true};
+    history_.add(commandOf(refused, ""));
   }
 
   void splitAndReportInBatches() {

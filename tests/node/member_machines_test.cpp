@@ -26,7 +26,10 @@ class MemberMachinesTest : public StateFixture {
   }
   void createWithPod() {
     names_["pod"] = "10.0.0.2";
-    apply(CreateCluster{clusterFacts(), at(1, "[fd00:0::1]"), kNewestLevel, {}, true, true});
+    apply(CreateCluster{.facts = clusterFacts(),
+                        .firstNode = at(1, "[fd00:0::1]"),
+                        .level = kNewestLevel,
+                        .accessProtected = true});
     apply(AddNode{at(2, "pod"), now_});
   }
   void passSeconds(int seconds) {

@@ -73,6 +73,7 @@ class TokenFile:
 
 
 def read_token(file: File) -> str:
+    """Returns the token in a file. Raises OSError if it is unreadable, and ValueError if it has none."""
     with open(file, "rb") as opened:
         content = opened.read(_MAX_TOKEN_FILE_SIZE + 1)
     text = content.decode("utf-8", "replace") if len(content) <= _MAX_TOKEN_FILE_SIZE else ""
