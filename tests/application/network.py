@@ -36,6 +36,7 @@ class Networked:
         # Without a fixed MAC address, a bridge takes the lowest one of its ports.
         ip("link set lo up", "link add hub address 02:00:00:00:00:01 type bridge", f"address add {CLIENTS}/24 dev hub",
            "link set hub up")
+        self.settings += ("cluster.access=open",)  # The test is not on a member's machine.
         return NETWORK
 
     def new_machine(self, number):

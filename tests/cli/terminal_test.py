@@ -113,7 +113,7 @@ class EveryCommand(Story):
         yield Step("access close", "no_administrator", 1)
         yield Step(f"token new odd {shlex.quote(f'values:{POISON}=read')} --expires 30d", r"\nck\.odd\.")
         yield Step("token list", r"odd .* in 29 days|odd .* in 30 days")
-        yield Step("access", r"open +1")
+        yield Step("access", r"protected +1")
         yield Step("access open", r"open +1")
         yield Step("login", "logged in at", typed=b"any")
         yield Step("logout", "logged out at")

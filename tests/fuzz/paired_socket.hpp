@@ -16,6 +16,7 @@ class PairedSocket : public Poco::Net::StreamSocketImpl {
  public:
   explicit PairedSocket(int descriptor) : StreamSocketImpl(descriptor) {}
   Poco::Net::SocketAddress peerAddress() override { return {"127.0.0.1", 50000}; }
+  Poco::Net::SocketAddress address() override { return {"127.0.0.1", 8080}; }
 };
 
 inline std::pair<Poco::Net::StreamSocket, Poco::Net::StreamSocket> makePairedSockets() {

@@ -93,6 +93,9 @@ TestNode::TestNode(const std::filesystem::path& folder, std::string id, Settings
   settings_.insert({"node.id", id_});
   settings_.insert({"node.data_dir", dataDir_.string()});
   settings_.insert({"http.listen", address()});
+  // The test and its clients are then on other machines than the members.
+  if (!host_.launcher.empty() && !host_.address.starts_with("127."))
+    settings_.insert({"cluster.access", "open"});
   if (!settings_.contains("plugins.transport") || settings_["plugins.transport"] == "zmq")
     settings_.insert({"transport.listen", transportAddress()});
 }
