@@ -44,7 +44,7 @@ class Place {
 class SnapshotStream : public StreamSource {
  public:
   SnapshotStream(const ClusterState& state, std::unique_ptr<Place> place, bool chunked)
-      : place_(std::move(place)), writer_(state, SnapshotUse::Backup), chunked_(chunked) {}
+      : place_(std::move(place)), writer_(state), chunked_(chunked) {}
 
   Next take(OutputQueue& out) override {
     if (std::chrono::steady_clock::now() > until_) return Next::End;

@@ -16,23 +16,17 @@
 
 namespace clusterkit {
 
-class BackupHash;
-
-// An older node must refuse a snapshot of a newer level, whereas an older CLI must save a backup of it.
-enum class SnapshotUse : std::uint8_t { Replication, Backup };
-
 // Gives out the bytes of one state. Keeps that state (which shares its parts with later ones) for as long as
 // it lives.
 class SnapshotWriter {
  public:
-  explicit SnapshotWriter(ClusterState state, SnapshotUse use = SnapshotUse::Replication);
+  explicit SnapshotWriter(ClusterState state);
 
   // The next piece: at least one byte, at most about `targetBytes` plus one record (1 MiB); empty at the end.
   std::string next(std::size_t targetBytes);
 
  private:
   std::shared_ptr<const ClusterState> state_;
-  std::shared_ptr<BackupHash> backupHash_;                   // This is null unless older readers need it.
   std::vector<std::function<bool(std::string&)>> sections_;  // each appends the next record of one collection
   std::size_t section_ = 0;                                  // the present one
   std::uint64_t records_ = 0;                                // written so far

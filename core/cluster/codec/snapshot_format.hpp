@@ -26,16 +26,16 @@ struct SnapshotHeader : StateHeader {
   std::uint32_t format = 1;
   std::optional<ClusterFacts> founded;  // the facts, once there is a cluster
   Epoch mapEpoch;
-  FeatureLevel furtherLevels = 0;  // In a backup, this is added to `level` (backup_hash.hpp).
-  // These hold the ConsulIndex from kConsulIndexLevel on. The CLI of 0.5 skips them in a backup, whereas it
-  // would refuse a new collection.
+  // This is only read. Backups of 0.6 to 0.8 may state level 4, and their real level is the sum.
+  FeatureLevel furtherLevels = 0;
+  // These hold the ConsulIndex from kConsulIndexLevel on.
   LogIndex consulChangedAt, consulForgottenAt;
   std::vector<ConsulDeletion> consulDeletions;
 };
 struct SnapshotTrailer {
   std::uint64_t records = 0;  // before this one
   std::uint64_t stateHash = 0;
-  std::uint64_t furtherHash = 0;  // In a backup, this is added to `stateHash`.
+  std::uint64_t furtherHash = 0;  // This is only read, like `furtherLevels`. The real hash is the sum.
 };
 struct PartitionRecord {
   PartitionId partition;

@@ -1,4 +1,3 @@
-#include "cluster/codec/backup_hash.hpp"
 #include "cluster/codec/snapshot.hpp"
 #include "cluster/codec/snapshot_format.hpp"
 #include "cluster/model/consul_values.hpp"
@@ -18,17 +17,16 @@ void append(std::string& out, int field, const auto& record) {
 
 // Each gives a function that appends the next record, and is false when there is none left.
 template <class Each, class V>
-auto recordsOf(const PersistentMap<V>& map, BackupHash* backup) {
-  return [backup, cursor = map.begin()](std::string& out) mutable {
+auto recordsOf(const PersistentMap<V>& map) {
+  return [cursor = map.begin()](std::string& out) mutable {
     if (!cursor) return false;
     append(out, Each::field, recordOf(*cursor));
-    if (backup != nullptr) backup->noteEntry(Each::member, *cursor);
     ++cursor;
     return true;
   };
 }
 template <class Each>
-auto recordsOf(const std::shared_ptr<const PartitionMap>& map, BackupHash*) {
+auto recordsOf(const std::shared_ptr<const PartitionMap>& map) {
   return [&map = *map, next = std::uint32_t{0}](std::string& out) mutable {
     if (next == map.partitionCount()) return false;
     const PartitionId partition(next++);
@@ -39,23 +37,20 @@ auto recordsOf(const std::shared_ptr<const PartitionMap>& map, BackupHash*) {
   };
 }
 template <class Each>
-auto recordsOf(const EventWindow& events, BackupHash* backup) {
-  return [backup, &events, next = events.oldest()](std::string& out) mutable {
+auto recordsOf(const EventWindow& events) {
+  return [&events, next = events.oldest()](std::string& out) mutable {
     if (!events.contains(next)) return false;
     append(out, Each::field, events.recordOf(next));
-    if (backup != nullptr) backup->noteEvent(next);
     next = EventSeq(next.value + 1);
     return true;
   };
 }
 
-SnapshotHeader headerOf(const ClusterState& state, FeatureLevel statedLevel) {
+SnapshotHeader headerOf(const ClusterState& state) {
   SnapshotHeader header;
   static_cast<StateHeader&>(header) = state;
   if (state.exists()) header.founded = *state.facts;
   header.mapEpoch = state.mapEpoch();
-  header.level = statedLevel;
-  header.furtherLevels = state.level - statedLevel;
   if (state.level >= kConsulIndexLevel) {
     header.consulChangedAt = state.consulIndex.changedAt;
     header.consulForgottenAt = state.consulIndex.forgottenAt;
@@ -67,12 +62,10 @@ SnapshotHeader headerOf(const ClusterState& state, FeatureLevel statedLevel) {
 
 }  // namespace
 
-SnapshotWriter::SnapshotWriter(ClusterState state, SnapshotUse use)
+SnapshotWriter::SnapshotWriter(ClusterState state)
     : state_(std::make_shared<const ClusterState>(std::move(state))) {
-  if (use == SnapshotUse::Backup && state_->level > kBackupLevel && fitsOlderReader(*state_))
-    backupHash_ = std::make_shared<BackupHash>(*state_);
   Collections::forEach([this]<class Each>() {
-    sections_.emplace_back(recordsOf<Each>(*state_.*Each::member, backupHash_.get()));
+    sections_.emplace_back(recordsOf<Each>(*state_.*Each::member));
   });
 }
 
@@ -80,7 +73,7 @@ std::string SnapshotWriter::next(std::size_t targetBytes) {
   std::string out;
   if (records_ == 0) {
     out = kSnapshotMagic;
-    append(out, kHeaderField, headerOf(*state_, backupHash_ ? kBackupLevel : state_->level));
+    append(out, kHeaderField, headerOf(*state_));
     ++records_;
   }
   while (section_ < sections_.size() && (out.empty() || out.size() < targetBytes)) {
@@ -90,8 +83,7 @@ std::string SnapshotWriter::next(std::size_t targetBytes) {
       ++section_;
   }
   if (section_ == sections_.size()) {  // once: then it goes beyond them
-    const std::uint64_t hash = stateHash(*state_), stated = backupHash_ ? backupHash_->value() : hash;
-    append(out, kTrailerField, SnapshotTrailer{records_, stated, hash - stated});
+    append(out, kTrailerField, SnapshotTrailer{records_, stateHash(*state_)});
     ++section_;
   }
   return out;

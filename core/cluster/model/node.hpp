@@ -60,8 +60,7 @@ struct NodeSpec {
   // level, so apply ignores them below level 3, as older nodes do.
   std::vector<std::string> checkedServices = {};
   // The node has node.voter = false. It announces that before it knows the feature level, and older nodes skip
-  // the field. It is always false in a stored record, which has NodeRecord::nonVoter instead, because a backup
-  // can have newer fields only directly in a record.
+  // the field. It is always false in a stored record, which has NodeRecord::nonVoter instead.
   bool declinesVote = false;
 
   friend bool operator==(const NodeSpec&, const NodeSpec&) = default;

@@ -42,7 +42,7 @@ TEST_F(NodeChanges, RecordANonVoterAtAJoinAReloadAndARestart) {
   bootstrapAt(7);
   run(AddNode{specOf(2, 1, true), {}});
   EXPECT_TRUE(node(2).nonVoter);
-  EXPECT_FALSE(node(2).spec.declinesVote) << "the CLI of 0.5 could not save a backup with this field";
+  EXPECT_FALSE(node(2).spec.declinesVote) << "the stored record has nonVoter instead";
   run(UpdateNode{specOf(2, 1, false)});
   EXPECT_FALSE(node(2).nonVoter);
   EXPECT_THAT(eventTypes(), testing::ElementsAre("admin_action"));
