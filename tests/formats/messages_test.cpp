@@ -10,15 +10,17 @@
 namespace clusterkit::formats {
 namespace {
 
-// Each of them stands in the file of every released version. The files of 902bc94 also have messages without
-// their attempt or consent, which no node sends.
+// Expects each message in the file of every release that a node talks to. Older releases have no such file.
 void expectIn(const std::string& file, const std::vector<std::string>& messages) {
+  int versions = 0;
   for (const auto& version : std::filesystem::directory_iterator(CLUSTERKIT_FORMATS_DIR)) {
-    if (!version.is_directory()) continue;
+    if (!std::filesystem::exists(version.path() / file)) continue;
+    ++versions;
     const auto written = recordsOf(test::readFile(version.path() / file));
     for (std::size_t i = 0; i < messages.size(); ++i)
       EXPECT_EQ(std::count(written.begin(), written.end(), messages[i]), 1) << file << ", message " << i;
   }
+  EXPECT_GT(versions, 0) << file;
 }
 
 TEST(Messages, BetweenNodesAreWrittenAsByReleasedVersions) {
