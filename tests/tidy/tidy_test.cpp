@@ -134,6 +134,23 @@ TEST(Tidy, PureFoldersUseNoThreadClockFileSocketOrRandomSource) {
   }
 }
 
+// Matches such as `state.level >= 2`, `levelOf(version) == 0` and `3 < state.level`.
+bool comparesLevelWithNumber(const std::string& line) {
+  static const std::regex comparison(
+      R"((\blevel_?|[fF]eature_?[lL]evel\w*(\(\))?|\b(levelOf|commonLevel|newestLevel)\([^()]*\)))"
+      R"( ([<>]=?|[=!]=) \d|\b\d+ ([<>]=?|[=!]=) [\w.>()-]*(\blevel_?|[fF]eatureLevel)\b)");
+  return line.contains("evel") && std::regex_search(line, comparison);
+}
+
+TEST(Tidy, FeatureLevelsAreComparedWithNamedConstants) {
+  ASSERT_TRUE(comparesLevelWithNumber("if (state.level >= 2) return;"));
+  ASSERT_TRUE(comparesLevelWithNumber("return 3 < coordinator.current().level;"));
+  for (const SourceFile& file : sourcesBelow({"core", "cli"}))
+    for (std::size_t i = 0; i < file.lines.size(); ++i)
+      EXPECT_FALSE(comparesLevelWithNumber(file.lines[i]))
+          << at(file, static_cast<int>(i) + 1) << ": name the level by what it decides";
+}
+
 TEST(Tidy, FilesAndFunctionsStayShort) {
   for (const SourceFile& file : everySource()) {
     EXPECT_LE(file.lines.size(), static_cast<std::size_t>(kFileLimit))

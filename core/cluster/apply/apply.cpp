@@ -17,6 +17,8 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, the event of a partition has the addresses of the nodes to copy from and to.
+constexpr FeatureLevel kCopyAddressesLevel = 1;
 // Below this level, a change of the handoff mode may have left the health's counts wrong. All versions must
 // correct them at the same entry, so every change of a node counts all partitions.
 constexpr FeatureLevel kExactHealthLevel = 3;
@@ -98,7 +100,7 @@ void storeEvents(ApplyStep& step, std::vector<std::shared_ptr<const ClusterEvent
   ClusterState& state = step.state;
   const std::uint64_t room = roomForEvents(state, state.events.weight());
   for (EventBody& body : step.events) {
-    if (auto* change = std::get_if<PartitionChange>(&body); change && state.level >= 1)
+    if (auto* change = std::get_if<PartitionChange>(&body); change && state.level >= kCopyAddressesLevel)
       addAddresses(state, *change);
     const EventSeq seq = state.nextEvent;
     state.nextEvent = EventSeq(seq.value + 1);

@@ -9,6 +9,9 @@
 namespace clusterkit {
 namespace {
 
+// The event `admin_action` exists from this level on.
+constexpr FeatureLevel kAdminActionLevel = 1;
+
 using Facts = decltype(AuditView::facts);
 
 std::string yesOrNo(bool value) { return value ? "yes" : "no"; }
@@ -110,6 +113,10 @@ std::optional<AuditView> auditOf(const ClusterState& state, const RaiseLevel&) {
   return AuditView{{}, {{"level", std::to_string(state.level)}}};
 }
 
+std::optional<AuditView> auditOf(const ClusterState& state, const MigrateCluster&) {
+  return auditOf(state, RaiseLevel{});
+}
+
 std::optional<AuditView> auditOf(const ClusterState& state, const TransferLeadership& command) {
   return AuditView{std::string(state.nodeIdOf(command.to))};
 }
@@ -151,7 +158,7 @@ std::optional<AuditView> auditView(const ClusterState& state, const CommandBody&
 }
 
 void tellAdminAction(ApplyStep& step, const CommandBody& command, const AuditView& before) {
-  if (step.state.level < 1) return;
+  if (step.state.level < kAdminActionLevel) return;
   const AuditView after = auditView(step.state, command).value_or(AuditView());
   AdminAction action{std::string(commandName(command)), before.subject,
                      difference(before.facts, after.facts)};

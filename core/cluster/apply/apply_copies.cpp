@@ -8,6 +8,12 @@
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
+namespace {
+
+// From this level on, every live owner counts for the health again after a change of the handoff mode.
+constexpr FeatureLevel kModeRecountLevel = 2;
+
+}  // namespace
 
 CopyChanges::Change::Change(const ApplyStep& step, PartitionId partition, bool hooks)
     : copies(step.state.copiesOf(partition)),
@@ -292,7 +298,7 @@ void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   state.copies = PersistentMap<CopiesRecord>(step.seed());
   state.gatherings = PersistentMap<GatheringRecord>(step.seed());
   state.stores = PersistentMap<StoreRecord>(step.seed());
-  if (state.level >= 2) step.nodesChanged = true;  // Every live owner counts for the health again.
+  if (state.level >= kModeRecountLevel) step.nodesChanged = true;
   if (after != HandoffMode::Safe) return;
   step.nodesChanged = true;
   CopyChanges changes(step, ChangeReason::HandoffMode);

@@ -9,6 +9,9 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, a declared instance keeps its weights when its address, tags or metadata change.
+constexpr FeatureLevel kKeptWeightsLevel = 7;
+
 using Instances = std::map<std::string, ServiceInstance>;
 
 std::optional<ServiceChange::Kind> difference(const ServiceInstance& before, const ServiceInstance& after) {
@@ -17,7 +20,7 @@ std::optional<ServiceChange::Kind> difference(const ServiceInstance& before, con
   return after.passing == Passing::Yes ? ServiceChange::Kind::Passing : ServiceChange::Kind::Failing;
 }
 
-// Below feature level 1, services are not stored, but events still report their changes.
+// Below kServiceRecordLevel, services are not stored, but events still report their changes.
 void emitServiceChanges(ApplyStep& step, const Instances& before, const Instances& after) {
   for (const auto& [key, instance] : before)
     if (!after.contains(key)) step.emit(ServiceChange{instance, ServiceChange::Kind::Deregistered});
@@ -51,7 +54,7 @@ void storeFixed(ApplyStep& step, const NodeSpec& owner, const ServiceSpec& spec)
     if (present->spec == service.spec) return;
     service.checks = present->checks;
     // The node's record does not carry these fields. The node registers the service again if they change.
-    if (step.state.level >= 7) {
+    if (step.state.level >= kKeptWeightsLevel) {
       service.passingWeight = present->passingWeight;
       service.warningWeight = present->warningWeight;
       service.enableTagOverride = present->enableTagOverride;
@@ -66,7 +69,8 @@ void storeFixed(ApplyStep& step, const NodeSpec& owner, const ServiceSpec& spec)
 }  // namespace
 
 void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeRecord& node) {
-  if (step.state.level == 0) return emitServiceChanges(step, instancesOf(before), instancesOf(&node));
+  if (step.state.level < kServiceRecordLevel)
+    return emitServiceChanges(step, instancesOf(before), instancesOf(&node));
   if (before != nullptr) {
     // A service that was deregistered returns with the next run of the node.
     if (before->spec.boot == node.spec.boot && before->spec.services == node.spec.services) return;
@@ -82,7 +86,7 @@ void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeReco
 }
 
 void dropServices(ApplyStep& step, const NodeRecord& node) {
-  if (step.state.level == 0) return emitServiceChanges(step, instancesOf(&node), {});
+  if (step.state.level < kServiceRecordLevel) return emitServiceChanges(step, instancesOf(&node), {});
   removeServicesOf(step, node.spec.id);
 }
 

@@ -11,7 +11,9 @@ namespace {
 // With each command. More than one is due only after `idempotencyRetain` was lowered.
 constexpr int kForgottenAtOnce = 100;
 constexpr int kFingerprintsAtOnce = 20;  // for each of them
+// From this level on, a request is too old to retry only if even the fingerprint of its key may be gone.
 constexpr FeatureLevel kFingerprintHorizonLevel = 3;
+// From this level on, the state hash does not cover the wording of refusals.
 constexpr FeatureLevel kUnhashedMessageLevel = 6;
 
 bool omitsMessages(const ClusterState& state) { return state.level >= kUnhashedMessageLevel; }

@@ -14,6 +14,9 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, a node's record names its services with checks, which begin as critical.
+constexpr FeatureLevel kCheckedServicesLevel = 3;
+
 using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
@@ -48,7 +51,7 @@ struct EarlierLife {
 
 // Older nodes skip these fields, so they must have no effect while one of them may be a member.
 NodeSpec specAtLevel(FeatureLevel level, NodeSpec spec) {
-  if (level < 3) spec.checkedServices.clear();
+  if (level < kCheckedServicesLevel) spec.checkedServices.clear();
   spec.declinesVote = false;
   return spec;
 }

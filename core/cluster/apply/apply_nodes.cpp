@@ -24,7 +24,7 @@ bool isPlainText(std::string_view text, std::size_t limit) {
   return text.size() <= limit && isUtf8(text) && std::none_of(text.begin(), text.end(), control);
 }
 
-// Below feature level 1 an instance is known by its service and its id, in the whole cluster.
+// Below kServiceRecordLevel, an instance is known by its service and its id, in the whole cluster.
 std::string otherNodeWith(const ClusterState& state, const NodeId& self, const std::string& instance) {
   for (const auto& node : state.nodes)
     if (node.key != self && instancesOf(node.value.get()).contains(instance)) return node.key;
@@ -39,10 +39,11 @@ std::string checkServices(const ClusterState& state, const NodeSpec& spec) {
     const ServiceInstance instance = instanceOn(spec.id, service, Passing::Yes);
     const std::string name = "service " + service.service + " with id " + instance.spec.id;
     const std::string key = serviceKey(service.service, instance.spec.id);
-    const std::string other = state.level == 0 ? otherNodeWith(state, spec.id, key) : "";
+    const std::string other = state.level < kServiceRecordLevel ? otherNodeWith(state, spec.id, key) : "";
     if (!other.empty()) return name + " is on node " + other + " already";
     const bool isNew = instances.insert(key).second;
-    if (!isNew || (!ids.insert(idOnNode(service)).second && state.level > 0)) return name + " is named twice";
+    if (!isNew || (!ids.insert(idOnNode(service)).second && state.level >= kServiceRecordLevel))
+      return name + " is named twice";
   }
   return {};
 }

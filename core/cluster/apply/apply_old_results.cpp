@@ -9,6 +9,11 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, a node's old check results can be discarded until the checks have run again.
+constexpr FeatureLevel kForgottenResultsLevel = 2;
+// From this level on, a configured service that is removed keeps its checks for its return.
+constexpr FeatureLevel kParkedChecksLevel = 2;
+
 ServiceCheck withoutResult(const ApplyStep& step, const CheckSpec& check) {
   return {check, CheckStatus::Critical, std::string(kNoResultYet), step.index};
 }
@@ -16,7 +21,7 @@ ServiceCheck withoutResult(const ApplyStep& step, const CheckSpec& check) {
 }  // namespace
 
 void forgetCheckResults(ApplyStep& step, const NodeId& node) {
-  if (step.state.level < 2) return;
+  if (step.state.level < kForgottenResultsLevel) return;
   const std::string prefix = keyOnNode(node, "");
   std::vector<ServiceRecord> changed;
   for (auto at = step.state.services.from(prefix); at && at->key.starts_with(prefix); ++at) {
@@ -40,7 +45,7 @@ void forgetCheckResults(ApplyStep& step, ServiceRecord service) {
 }
 
 void parkConfiguredChecks(ApplyStep& step, const ServiceRecord& service) {
-  if (step.state.level < 2 || !service.fixed) return;
+  if (step.state.level < kParkedChecksLevel || !service.fixed) return;
   ServiceRecord parked = service;
   std::erase_if(parked.checks, [](const ServiceCheck& check) { return check.spec.attached; });
   if (parked.checks.empty())

@@ -16,6 +16,7 @@ namespace {
 // A configured service without checks is restored completely from its node's configuration.
 bool isWorthKeeping(const ServiceRecord& service) { return !service.fixed || !service.checks.empty(); }
 
+// From this level on, cluster-wide instances move off a node that goes away.
 constexpr FeatureLevel kServiceMovesLevel = 5;
 
 // Prefers healthy nodes that stay, and then the same zone. A hash spreads the instances among those nodes.

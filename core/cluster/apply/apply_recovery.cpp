@@ -8,6 +8,7 @@
 #include "cluster/apply/apply_old_results.hpp"
 #include "cluster/apply/apply_restored_owners.hpp"
 #include "cluster/apply/apply_tracking.hpp"
+#include "cluster/apply/restored_state.hpp"
 #include "cluster/model/consul_values.hpp"
 
 namespace clusterkit {
@@ -32,7 +33,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   state.partitions = std::make_shared<const PartitionMap>(state.partitions->withEpochsRaised(command.missed));
   if (alone && !isSafe(state)) serveWhatIsWhole(step, alone);
   if (alone && state.tracksCopies) distrustAllBut(step, alone);
-  if (state.level >= 2) {
+  if (state.level >= kGuardedRecoveryLevel) {
     doubtLocks(step, command.lockWait);
     doubtGrants(step);
     for (const auto& node : others) parkServices(step, node->spec.id);

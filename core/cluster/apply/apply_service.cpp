@@ -16,6 +16,9 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, a check's first result replaces its placeholder output even if the status stays.
+constexpr FeatureLevel kFirstResultLevel = 2;
+// From this level on, `SkipNodeUpdate` keeps a node that was registered concurrently.
 constexpr FeatureLevel kSkipNodeUpdateLevel = 7;
 // From this level on, the event of a move names the previous node, and a new status has its own event.
 constexpr FeatureLevel kMoveEventsLevel = 7;
@@ -219,8 +222,8 @@ Outcome appliedAt(LogIndex version) { return {OutcomeCode::Applied, {}, version.
 void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Change& change) {
   const ServiceCheck* present = findCheck(step.state, node, change.check);
   if (present == nullptr) return;
-  const bool isFirst =
-      step.state.level >= 2 && present->output == kNoResultYet && change.output != kNoResultYet;
+  const bool isFirst = step.state.level >= kFirstResultLevel && present->output == kNoResultYet &&
+                       change.output != kNoResultYet;
   const bool explains = isFirst || (present->output.empty() && !change.output.empty());
   const ServiceRecord& before =
       *findService(step.state, node, *step.state.serviceIndex.byCheck.find(keyOnNode(node, change.check)));

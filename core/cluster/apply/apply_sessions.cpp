@@ -9,6 +9,9 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, the state records the longest lease, which locks wait for after a restore.
+constexpr FeatureLevel kLongestLeaseLevel = 2;
+
 std::string rangeFault(std::string_view what, Duration value, Duration least, Duration most) {
   if (value >= least && value <= most) return {};
   return std::string(what) + " must be " + formatDuration(least) + " to " + formatDuration(most) +
@@ -66,7 +69,7 @@ Outcome applyBody(ApplyStep& step, const CreateSession& command) {
   put(state.sessions, step.seed(), id, {spec, step.index});
   indexChecks(state, id, spec);
   state.sessionsChangedAt = step.index;
-  if (state.level >= 2) state.longestLease = std::max(state.longestLease, spec.lease());
+  if (state.level >= kLongestLeaseLevel) state.longestLease = std::max(state.longestLease, spec.lease());
   step.emit(SessionChange{SessionChange::Kind::Created, id, spec.name});
   return {};
 }

@@ -11,6 +11,12 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, a drain records what the node owned, so that an undrain can return it.
+constexpr FeatureLevel kOwnedBeforeDrainLevel = 1;
+// From this level on, an undrain also stops a departure that the leader has already proposed.
+constexpr FeatureLevel kLateUndrainLevel = 5;
+// From this level on, an automatic removal is recorded as such, so that the node may join again.
+constexpr FeatureLevel kAutomaticRemovalLevel = 5;
 // More departed nodes than this are not remembered; the one removed first is forgotten first.
 constexpr std::size_t kMaxDeparted = 1000;
 
@@ -122,7 +128,7 @@ std::optional<Outcome> checkStatusChange(const ClusterState& state, const NodeRe
   if (!mayBecome(node.status, command.status)) return illegal(node, command.status);
   if (command.status == NodeStatus::Left) {
     // An undrain has overtaken the leader's decision.
-    if (state.level >= 5 && command.incarnation != 0 && !node.drainRequested)
+    if (state.level >= kLateUndrainLevel && command.incarnation != 0 && !node.drainRequested)
       return illegal(node, command.status);
     const auto last = lastCopiesAt(state, node.spec.member);
     if (!last.empty()) return lastCopy(node, last);
@@ -218,7 +224,7 @@ Outcome applyBody(ApplyStep& step, const DrainNode& command) {
   const bool begins = !std::exchange(draining.drainRequested, true);
   draining.leaving = command.leaving;
   if (draining.status == NodeStatus::Active) draining.status = NodeStatus::Draining;
-  if (begins && step.state.level >= 1) {
+  if (begins && step.state.level >= kOwnedBeforeDrainLevel) {
     OwnedPartitions owned = ownedBy(step.state, command.member);
     draining.partitionsBeforeLeave = owned.all();
     draining.primariesBeforeDrain = std::move(owned.asPrimary);
@@ -264,7 +270,7 @@ Outcome applyBody(ApplyStep& step, const RemoveNode& command) {
   if (tracksStores(state)) storeIsRemoved(step, *record);
   moveClusterWideServices(step, *record, NodeStatus::Left);
   takeOut(step, record, command.reason);
-  if (command.ifAbsentIn != 0 && state.level >= 5) {
+  if (command.ifAbsentIn != 0 && state.level >= kAutomaticRemovalLevel) {
     DepartedNode departed = *state.departed.find(record->spec.id);
     departed.automatic = true;
     putDeparted(step, departed);

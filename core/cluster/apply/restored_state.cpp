@@ -32,12 +32,12 @@ Duration lockWaitFor(const ClusterState& state) {
 ClusterState restoredState(ClusterState state, const NewLife& life) {
   if (!state.exists()) throw NotRestorable("there is no cluster in it");
   if (!life.options.keepsLevel) raiseLevel(state);
-  if (state.level < 2 && life.options.lockWait.value_or(Duration{}) > Duration{})
+  if (state.level < kGuardedRecoveryLevel && life.options.lockWait.value_or(Duration{}) > Duration{})
     throw NotRestorable("locks cannot wait below feature level 2");
-  if (state.level < 2 && life.options.keepsNodes)
+  if (state.level < kGuardedRecoveryLevel && life.options.keepsNodes)
     throw NotRestorable("nodes cannot be kept below feature level 2");
   const Duration lockWait =
-      state.level >= 2 ? life.options.lockWait.value_or(lockWaitFor(state)) : Duration{};
+      state.level >= kGuardedRecoveryLevel ? life.options.lockWait.value_or(lockWaitFor(state)) : Duration{};
   const std::uint64_t missed = possiblyMissed(state.lastStamp, life.now);
   Command recovery;
   recovery.stamp = life.now;

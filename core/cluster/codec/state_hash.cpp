@@ -10,6 +10,7 @@ namespace clusterkit {
 namespace {
 
 constexpr int kLastOfLevel0 = 13;  // field of the last collection that version 0.1.0 has
+// From this level on, the hash covers the partition map by the map's own hash.
 constexpr FeatureLevel kMapHashLevel = 3;
 
 // The partition map is special: below kMapHashLevel, its owners go into the state's hash as they are.
@@ -96,7 +97,7 @@ std::uint64_t headerHash(const ClusterState& state) {
   add(chain, state.leader);
   add(chain, state.rebalance);
   add(chain, state.lastRebalance);
-  if (state.level > 0) chain.add(state.level);
+  if (state.level >= kFirstLevel) chain.add(state.level);
   if (state.rebalancePolicy) add(chain, *state.rebalancePolicy);
   if (state.accessClosed) chain.add(state.accessClosed);
   if (state.longestLease + state.lockWait > Duration{}) chain.add(state.longestLease, state.lockWait);

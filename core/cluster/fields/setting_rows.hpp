@@ -55,7 +55,7 @@ struct SettingRow {
       std::is_enum_v<Value>, Word<at, pointer>,
       std::conditional_t<std::is_same_v<Value, std::string>, Data<at, pointer>, Varint<at, pointer>>>;
   template <int at>
-  using FieldAt = std::conditional_t<level == 0, Plain<at>, Since<level, Plain<at>>>;
+  using FieldAt = std::conditional_t<(level < kFirstLevel), Plain<at>, Since<level, Plain<at>>>;
   using Field = FieldAt<number>;
 
   constexpr SettingRow(const char* name, std::uint32_t type, const char* fallback, const char* help,

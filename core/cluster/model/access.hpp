@@ -31,7 +31,9 @@ enum class AccessMode : std::uint8_t {
 constexpr std::string_view toString(AccessMode mode) {
   return mode == AccessMode::Open ? "open" : mode == AccessMode::Protected ? "protected" : "closed";
 }
+// From this level on, a cluster can be protected, and can check the `Host` header.
 inline constexpr FeatureLevel kProtectionLevel = 8;
+// From this level on, a token's former secret can stay valid for a while after a rotation.
 inline constexpr FeatureLevel kOverlapLevel = 8;
 
 // A FormerSecret was replaced with an overlap. Until it expires, it has the permissions of its token.

@@ -23,6 +23,7 @@ struct ClusterState;
 struct CopiesRecord;
 struct Outcome;
 
+// From this level on, the state records data hooks, and tracks their copies.
 inline constexpr FeatureLevel kDataHookLevel = 8;
 inline constexpr std::size_t kMaxHookRuns =
     512;  // This limits the hooks of a node, and the sum of their runs.

@@ -19,7 +19,9 @@
 namespace clusterkit {
 
 inline constexpr std::size_t kKeptOwnerChanges = 16;
+// From this level on, the state records the last changes of each partition's owners.
 inline constexpr FeatureLevel kOwnerHistoryLevel = 2;
+// From this level on, the history also records promotions that may have lost writes.
 inline constexpr FeatureLevel kRollbackLevel = 6;
 
 // A HistoryMark identifies an entry that is recorded even if the owners did not change.

@@ -12,6 +12,7 @@
 
 namespace clusterkit {
 
+// From this level on, a primary can hold a lease, and is replaced only after it has expired.
 inline constexpr FeatureLevel kPrimaryLeaseLevel = 8;
 
 // Returns the lease for the leader's `health.timeout`. A suspect's last probe takes that long anyway, so the

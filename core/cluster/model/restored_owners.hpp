@@ -12,6 +12,7 @@
 
 namespace clusterkit {
 
+// From this level on, a restore remembers the former owners, so that they can return.
 inline constexpr FeatureLevel kRestoredOwnersLevel = 8;
 // The leader waits this long for the next of the missing owners.
 inline constexpr Duration kRestoredOwnersWait = std::chrono::seconds(30);

@@ -23,6 +23,8 @@ inline constexpr std::size_t kMaxServices = 100'000;
 inline constexpr std::size_t kMaxServiceBytes = 64 * 1024;
 inline constexpr std::size_t kMaxStatusChanges = 1000;  // The limit is per command.
 inline constexpr std::uint32_t kMaxServiceWeight = 65'535;
+// From this feature level on, services have records of their own, and their IDs are unique per node.
+inline constexpr FeatureLevel kServiceRecordLevel = 1;
 // From this feature level on, an instance records the processes that keep it registered.
 inline constexpr FeatureLevel kServiceRunsLevel = 8;
 inline constexpr std::size_t kMaxServiceRuns = 128;  // The limit is per instance.

@@ -230,6 +230,7 @@ inline bool movesAtOnce(const ClusterState& state) {
          (state.rebalancePolicy && state.rebalancePolicy->handoff == HandoffMode::Immediate);
 }
 
+// From this level on, a cluster of one node is healthy with one copy of each partition.
 inline constexpr FeatureLevel kSingleNodeLevel = 8;
 // Returns how many live copies a healthy partition has. A single node is healthy with one.
 inline std::uint32_t healthyCopies(const ClusterState& state) {

@@ -19,6 +19,7 @@ struct ApplyStep;
 struct ClusterState;
 struct Outcome;
 
+// From this level on, the state tracks each node's application store, and detects its failure.
 inline constexpr FeatureLevel kStoreLevel = 2;
 // From this level on, the state tracks the followed service of each node.
 inline constexpr FeatureLevel kApplicationLevel = 4;

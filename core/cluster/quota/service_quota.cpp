@@ -13,6 +13,7 @@ namespace clusterkit {
 namespace {
 
 constexpr std::uint64_t kFreeMaintenanceBytes = 1536;  // This is enough for any id and a short reason.
+// From this level on, the quota also counts the memory of running checks.
 constexpr FeatureLevel kRunningCheckLevel = 3;
 constexpr std::uint64_t kRunningCheckBytes = 768;
 constexpr std::string_view kCutMark = " [cut: service_quota is used up]";

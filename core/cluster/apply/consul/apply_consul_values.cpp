@@ -8,6 +8,9 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, a write that changes nothing keeps the value's index, so that no watcher wakes.
+constexpr FeatureLevel kKeptIndexLevel = 2;
+
 using Kind = ConsulChange::Kind;
 using Refusal = std::optional<Outcome>;
 
@@ -21,12 +24,10 @@ Refusal otherIndex(const ConsulChange& change, LogIndex present) {
                                                    std::to_string(*change.expected));
 }
 
-// A write that changes nothing keeps the value's index, so that its watchers do not wake. Below feature level
-// 2, every write gets a new index.
 bool changesNothing(const ClusterState& state, const ConsulValue& present, const ConsulChange& change) {
   const bool keepsHolder = change.kind == Kind::Set ||
                            (change.kind == Kind::Lock && state.findLock(LockSpace::Consul, change.key));
-  return state.level >= 2 && keepsHolder && present.flags == change.flags &&
+  return state.level >= kKeptIndexLevel && keepsHolder && present.flags == change.flags &&
          std::string_view(present.bytes) == std::string_view(change.bytes);
 }
 
