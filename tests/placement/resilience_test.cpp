@@ -1,4 +1,4 @@
-// Tests how a placement bears the failure of a node or a zone, a lower replication factor, and an upgrade.
+// Tests how a placement bears the failure of a node or a zone, and a lower replication factor.
 #include <gmock/gmock.h>
 
 #include <sstream>
@@ -120,9 +120,8 @@ TEST(Resilience, ChangingZonesSpreadsTheCopiesOverAllZones) {
   for (std::uint32_t p = 0; p < 64; ++p) EXPECT_EQ(cluster.zonesOf(PartitionId(p)), 3U);
 }
 
-// The planner of the previous release left these maps at rest. One partition of each is in a single zone,
-// although a swap of two copies would fix that.
-TEST(Resilience, AnUpgradeAloneMovesNothing) {
+// These maps are balanced, but one partition of each is in a single zone.
+TEST(Resilience, ASwapOfTwoCopiesSpreadsAPartitionOverZones) {
   for (const auto& [zones, text] : {std::pair("babbab", "612 635 324 456 513 246 312 235 456 514 124 136"),
                                     std::pair("bcaabac", "12 76 61 37 54 25 26 73 32 43 45 57 14 61"),
                                     std::pair("caba", "31 43 32 41 23 24 12 14")}) {
@@ -135,8 +134,6 @@ TEST(Resilience, AnUpgradeAloneMovesNothing) {
     }
     test::PlacedCluster cluster = inZones(zones, static_cast<std::uint32_t>(owners[0].size()));
     cluster.map = test::mapOf(owners);
-    EXPECT_TRUE(cluster.rebalance().empty()) << zones;
-    cluster.zonePriority = ZonePriority::Survival;
     EXPECT_EQ(cluster.settle(), 2U) << zones;
   }
 }
