@@ -182,7 +182,7 @@ bool Admission::holdsBackReturn(const NodeSpec& node) {
   if (known == nullptr) return false;
   const std::uint64_t earlier = std::exchange(announcedBoots_[node.member], node.boot);
   const bool uncounted = earlier > known->spec.boot && earlier != node.boot;
-  return (uncounted && state.level >= ReadmitNode::since) || holdsBack_(node.member);
+  return uncounted || holdsBack_(node.member);
 }
 
 void Admission::admit(std::shared_ptr<Candidate> candidate) {

@@ -79,14 +79,10 @@ void Announcer::watchVoterKey() {
   if (!recordingVoterKey_ && !voterKeyTimer_.pending() && isVoterKeyUnrecorded())
     voterKeyTimer_.startAfter(kAnnounceRetry);
   if (!self_.declinesVote || warnedOfVoterKey_ || recordOfThisRun() == nullptr) return;
-  const bool nobodyVotes = coordinator_.membership()->quorumOutside;
-  if (!nobodyVotes && coordinator_.current().level >= kNonVoterLevel) return;
+  if (!coordinator_.membership()->quorumOutside) return;
   warnedOfVoterKey_ = true;
-  const char* reason = nobodyVotes
-                           ? "the consensus has its quorum outside of the nodes"
-                           : "this node may vote until the cluster is at feature level 7: upgrade all "
-                             "nodes, and run clusterkit upgrade finish";
-  log_.warn("setting_has_no_effect", {{"key", "node.voter"}, {"reason", reason}});
+  log_.warn("setting_has_no_effect",
+            {{"key", "node.voter"}, {"reason", "the consensus has its quorum outside of the nodes"}});
 }
 
 void Announcer::recordVoterKey() {

@@ -245,7 +245,7 @@ void Controller::proposeRoutine(Now now, Actions& actions) {
     if (auto command = levelRise_.next(state_, versionsAreSettled(), now.steady))
       propose(levelLane_, *command, actions);
   }
-  if (state_.level >= AdjustClock::since && clockLane_.ready(now.steady)) {
+  if (clockLane_.ready(now.steady)) {
     if (auto command = clockSteps_.next(now)) propose(clockLane_, *command, actions);
   }
 }
@@ -269,8 +269,7 @@ bool Controller::versionsAreSettled() const {
 }
 
 bool Controller::holdsBackReturn(MemberId node, Now now) const {
-  return state_.level >= ReadmitNode::since &&
-         damping_.wouldHold(node, state_.isLiveMember(node), now.steady);
+  return damping_.wouldHold(node, state_.isLiveMember(node), now.steady);
 }
 
 std::vector<HeldNode> Controller::heldNodes(Now now) const {

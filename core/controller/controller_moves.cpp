@@ -8,7 +8,7 @@ namespace {
 
 // Orders name the primary first unless it is leaving, so the other cases need no entry.
 void nameKnownSources(const ClusterState& state, const CopyOrders& orders, BeginMoves& begin) {
-  if (state.level < kSourceOrderLevel || state.tracksCopies) return;
+  if (state.tracksCopies) return;
   for (const PartitionId partition : begin.partitions) {
     const MemberId source = orders.knownSource(state, partition);
     if (source && (source != state.partitions->primaryOf(partition) || state.findNode(source)->leaving))

@@ -31,8 +31,7 @@ void Controller::declareSuspects(Now now, Actions& actions) {
   }
 }
 
-// Partitions without a primary wait for these commands, so the commands wait for no other one. Below feature
-// level 2 each is guarded by the map's epoch, and they go one at a time.
+// Partitions without a primary wait for these commands, so the commands wait for no other one.
 void Controller::declareDowns(Now now, Actions& actions) {
   const auto isDead = [this, now](const NodeRecord* node) {
     return node != nullptr && isLive(node->status) && seen(*node) == Verdict::Down &&
@@ -41,8 +40,6 @@ void Controller::declareDowns(Now now, Actions& actions) {
   };
   std::erase_if(downLanes_,
                 [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
-  const bool onAnyMap = state_.level >= 2;
-  const auto isBusy = [](const auto& item) { return item.second.busy; };
   for (const auto& entry : state_.nodes)
     if (isDead(entry.value.get())) downLanes_.try_emplace(entry.value->spec.member);
   if (downLanes_.empty()) return;
@@ -54,12 +51,11 @@ void Controller::declareDowns(Now now, Actions& actions) {
     if (!isDead(&node)) continue;
     const MemberId member = node.spec.member;
     Lane& lane = downLanes_[member];
-    if (!lane.ready(now.steady) || (!onAnyMap && std::ranges::any_of(downLanes_, isBusy))) continue;
+    if (!lane.ready(now.steady)) continue;
     if (!plan) {
       plan = planFailover(now);
       if (!plan) return;
-      for (const Move& move : plan->moves)
-        promotions[onAnyMap ? move.from.front() : member].push_back({move.partition, move.to});
+      for (const Move& move : plan->moves) promotions[move.from.front()].push_back({move.partition, move.to});
     }
     SetNodeStatus down{member,
                        node.incarnation,
@@ -67,13 +63,8 @@ void Controller::declareDowns(Now now, Actions& actions) {
                        lastSeenAt(member, now),
                        std::move(promotions[member]),
                        plan->mapEpoch,
-                       onAnyMap};
+                       /*onAnyMap=*/true};
     rebalancer_.entryLimit().trim(down.promotions);  // The rebalancer promotes the rest.
-    // Reports of handoffs would get the command refused again. Without promotions it has no guard, and the
-    // rebalancer makes up for them.
-    const bool wasRefused = lane.notBefore != MonotonicTime();
-    const bool isOutdated = plan->mapEpoch != state_.mapEpoch();
-    if (!onAnyMap && (isOutdated || (wasRefused && state_.rebalance))) down.promotions.clear();
     propose(lane, std::move(down), actions);
   }
 }
@@ -94,14 +85,12 @@ bool Controller::awaitsLease(const NodeRecord& node, Now now) const {
 }
 
 // New owners may still be copying from a drained node. A node that is gone cannot wait for them. One that is
-// stopping has little time, so it waits only for the copies of its own partitions, and only if its version
-// can end that wait itself.
+// stopping has little time, so it waits only for the copies of its own partitions.
 bool Controller::awaitsHooks(const NodeRecord& node) const {
   const SinkPace& pace = rebalancer_.pace();
   if (seen(node) == Verdict::Down) return false;
   if (!node.leaving) return pace.behind.has_value();
-  return pace.orders && levelOf(node.spec.version) >= kSourceOrderLevel &&
-         pace.orders->isCopyingAny(state_, node.partitionsBeforeLeave);
+  return pace.orders && pace.orders->isCopyingAny(state_, node.partitionsBeforeLeave);
 }
 
 bool Controller::awaitsDown() const { return !downLanes_.empty(); }

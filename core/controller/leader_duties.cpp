@@ -150,8 +150,7 @@ Now LeaderDuties::now() const {
 void LeaderDuties::found() {
   if (!founding_.facts.id) founding_.facts.id = parts_.coordinator.peers().cluster();
   CreateCluster creation{founding_.facts, founding_.self, levelOf(founding_.self.version)};
-  if (creation.level >= SetRebalancePolicy::since)
-    creation.policy = limitedToLevel(controller_.ownPolicy(), creation.level);
+  creation.policy = limitedToLevel(controller_.ownPolicy(), creation.level);
   creation.checksHost = creation.level >= kProtectionLevel;
   creation.accessProtected = creation.checksHost && founding_.access == AccessMode::Protected;
   auto done = [this, term = term_](const WriteResult& result) {

@@ -37,11 +37,9 @@ class Absences {
 // Live nodes whose store has failed, whose instance of this service is critical or gone, or that hand over to stop.
 std::vector<MemberId> nodesFailing(const ClusterState& state, std::string_view service);
 
-// Returns whether ownership follows a service that the node has never had. It is false until an upgrade is
-// finished, because an older leader would undo the preference at every change of the leader.
+// Returns whether ownership follows a service that the node has never had.
 inline bool lacksService(const ClusterState& state, const NodeRecord& node) {
-  return state.level >= kServicePreferenceLevel && !followed(state).empty() &&
-         node.application == ApplicationStatus::None;
+  return !followed(state).empty() && node.application == ApplicationStatus::None;
 }
 
 // Active: may own. Draining, or with an application that fails for longer than `grace`: gives away. Joining, held back for

@@ -25,7 +25,6 @@ constexpr Duration kSelectionPause = std::chrono::milliseconds(20);
 constexpr Duration kHookAdoptionTime = std::chrono::seconds(2);
 // Checking this many promotions takes about 10 ms. The next command has the rest.
 constexpr std::size_t kMaxPromotions = 16'384;
-constexpr FeatureLevel kDeferredMovesLevel = 3;
 
 // Such a plan starts at once. One that only changes primaries waits for their nodes (primary_return.hpp).
 bool movesCopies(const RebalancePlan& plan) {
@@ -290,13 +289,11 @@ std::optional<CommandBody> Rebalancer::next(const ClusterState& state, const Fla
   std::optional<StartRebalance> command = start(state, now);
   // Clients wait for deferred moves, so they must learn that the next plan has turned out empty.
   if (const auto& last = state.lastRebalance; std::exchange(planWasEmpty_, false) && last &&
-                                              !state.rebalance && last->rebalance.partitionsDeferred > 0 &&
-                                              state.level >= kReplacedPlanLevel)
+                                              !state.rebalance && last->rebalance.partitionsDeferred > 0)
     return ControlRebalance{last->rebalance.plan, ControlRebalance::Action::Cancel, true};
   if (!command) return std::nullopt;
   // The next plan makes the moves that do not fit.
   command->deferred += entryLimit_.trim(command->moves);
-  if (state.level < kDeferredMovesLevel) command->deferred = 0;
   return *std::move(command);
 }
 
@@ -378,8 +375,7 @@ std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, Monoto
       plannedOn_.reset();  // The rebalance continues, and gets other moves in place of the pending ones.
     else
       abandonedPlan_ = running.plan;
-    return ControlRebalance{running.plan, ControlRebalance::Action::Cancel,
-                            hooks || state.level >= kReplacedPlanLevel};
+    return ControlRebalance{running.plan, ControlRebalance::Action::Cancel, true};
   }
   if (!choice.moves.empty()) return BeginMoves{running.plan, std::move(choice.moves)};
   if (pace_.maxMoves > 0 && selection_.hasUnseen()) selectAt_ = now + kSelectionPause;

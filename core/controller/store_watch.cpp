@@ -33,8 +33,7 @@ void StoreWatch::onState(const ClusterState& state, Events) {
 
 void StoreWatch::onRole(Role, Term term, MemberId leader) {
   const ClusterState& state = coordinator_.current();
-  if (leader && state.level >= kVerifiedApplicationsLevel && isSafe(state) && coordinator_.storeIsFull())
-    verifyWithFullDisk(term);
+  if (leader && isSafe(state) && coordinator_.storeIsFull()) verifyWithFullDisk(term);
 }
 
 // Such a node cannot apply the new leader's announcement, which makes it unverified. The delay lets that

@@ -112,10 +112,8 @@ EndWorker GroupPlanner::onExpiry(const ClusterState& state, EndWorker end, Monot
   Memory& memory = memories_[end.group];
   EndWorker& known = memory.ends[end.worker];
   if (known.incarnation == end.incarnation) return known;
-  if (state.level >= kWorkerHealthLevel) {
-    end.skipsGrace = memory.health.whyHeldBack(*worker, now) == kHeldForCrashLoop;
-    memory.retries.onExpiry(state, *worker, memory.health, end);
-  }
+  end.skipsGrace = memory.health.whyHeldBack(*worker, now) == kHeldForCrashLoop;
+  memory.retries.onExpiry(state, *worker, memory.health, end);
   memory.health.onExpiry(*worker, now);
   return known = std::move(end);
 }
@@ -240,7 +238,7 @@ std::optional<AssignPartitions> GroupPlanner::reviewHealth(const ClusterState& s
     if (one.status != WorkerStatus::Active) return;
     const std::string_view reason = memory.health.whyHeldBack(one, now);
     watches |= !reason.empty() || memory.retries.isWatching();
-    if (reason != one.heldBack && state.level >= kWorkerHealthLevel && news.holds.size() < kMaxMovesPerPlan)
+    if (reason != one.heldBack && news.holds.size() < kMaxMovesPerPlan)
       news.holds.push_back({one.id, std::string(reason)});
   });
   if (watches) wakeBy(group.name, now + std::max<Duration>(kHealthInterval, 20 * (memory.notBefore - now)));

@@ -35,9 +35,7 @@ void Departure::leave(MonotonicTime deadline, Task done) {
 }
 
 void Departure::announceStop(Task done) {
-  if (coordinator_.current().level < AnnounceStop::since || !coordinator_.membership()->leader ||
-      !anybodyStays() || hasLeft())
-    return done();
+  if (!coordinator_.membership()->leader || !anybodyStays() || hasLeft()) return done();
   deadline_ = loop_.now() + 2 * kAnnounceTimeout;
   done_ = std::move(done);
   coordinator_.propose(

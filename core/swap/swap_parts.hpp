@@ -26,8 +26,6 @@ inline constexpr Duration kSwapReportLifetime = 3 * kSwapReportInterval;
 inline std::string whyNoSwitch(const Coordinator& coordinator) {
   const NodeRecord* self = coordinator.current().findNode(coordinator.self());
   if (self == nullptr || self->spec.boot != coordinator.boot()) return "it is catching up with the cluster";
-  if (coordinator.current().level < SealLog::since)
-    return "the cluster is below feature level 3: upgrade all nodes, and run clusterkit upgrade finish";
   if (coordinator.storeIsFull()) return "its disk is full";
   return {};
 }

@@ -88,7 +88,7 @@ void TransportSwap::tick() {
   if (leader == self_.member || parts_.stack.transport().isUp(leader)) reachedLeaderAt_ = parts_.loop.now();
   std::string problem = unfit_.empty() ? whyNoSwitch(parts_.coordinator) : unfit_;
   if (leader != self_.member) blockedTicks_ = 0;
-  if (problem.empty() || offersBelowLevel()) {
+  if (problem.empty()) {
     problem = connect();
     const TransportOffer offer{plugin_, self_, peers_.version, problem.empty()};
     if (leader == self_.member) {
@@ -104,16 +104,6 @@ void TransportSwap::tick() {
   if (!problem_.empty())
     parts_.log.info("plugin_change_waits", {{"kind", "transport"}, {"reason", problem_}});
   hooks_.changed();
-}
-
-// An ordered switch needs no command, but the leader must understand the offer.
-bool TransportSwap::offersBelowLevel() const {
-  const ClusterState& state = parts_.coordinator.current();
-  const NodeRecord* own = state.findNode(self_.member);
-  const NodeRecord* leader = state.findNode(parts_.coordinator.membership()->leader);
-  return hooks_.mayPause && unfit_.empty() && state.level < SwitchTransport::since && own != nullptr &&
-         own->spec.boot == self_.boot && leader != nullptr &&
-         levelOf(leader->spec.version) >= SwitchTransport::since;
 }
 
 // Connects the leader and the voters to all nodes. Returns what is not connected yet, or an empty text.
@@ -170,8 +160,7 @@ void TransportSwap::lead() {
            (offer.connected && offer.version == peers_.version && now <= entry.second.validUntil);
   });
   if (busy_ || ordered_.pending()) return;
-  if (!allConnected || offers_.size() != state.nodes.size() || state.level < SwitchTransport::since)
-    return considerPause(allConnected);
+  if (!allConnected || offers_.size() != state.nodes.size()) return considerPause(allConnected);
   busy_ = true;
   parts_.coordinator.propose(SwitchTransport{peers_.members}, {}, now + kSwitchTimeout,
                              lifetime_.guard([this](const WriteResult&) { busy_ = false; }), Route::HereOnly);

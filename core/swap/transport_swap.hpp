@@ -63,7 +63,6 @@ class TransportSwap final : public ClusterObserver {
   std::string whyUnfit() const;
   std::string connect();
   void onOffer(MemberId from, const TransportOffer& offer);
-  bool offersBelowLevel() const;
   void lead();
   bool allRunningNodesOffer(Duration slack) const;
   void considerPause(bool allConnected);

@@ -17,12 +17,6 @@ std::unique_ptr<const std::shared_ptr<const Membership>> shared(Membership membe
       std::make_shared<const Membership>(std::move(membership)));
 }
 
-// An older node would stop at a command that names who asked. The rise to the first level has none left
-// behind.
-bool mayNameAsker(const ClusterState& state, const CommandBody& body) {
-  return state.level >= kFirstLevel || std::holds_alternative<RaiseLevel>(body);
-}
-
 // A certificate may have a name of any length.
 std::string shortened(std::string by) {
   if (by.size() <= kMaxByBytes) return by;
@@ -83,7 +77,7 @@ void Coordinator::propose(CommandBody body, CommandRequest request, MonotonicTim
           h({WriteResult::Fate::Applied, *std::move(refusal), Status::Ok, {}});
         });
   }
-  request.by = mayNameAsker(current(), body) ? shortened(std::move(request.by)) : std::string();
+  request.by = shortened(std::move(request.by));
   leaderPath_->propose(std::move(body), std::move(request), deadline, std::move(handler), route);
 }
 

@@ -1,7 +1,6 @@
 // Moves the leadership away from a node with bad links, under any consensus plugin. It sends the messages of
 // cluster/serving/link_comparison.hpp, and only while requests wait. The nodes that take part are called
-// witnesses: the leader and the other voters, or a few live nodes if no node votes. A node of an older
-// version drops the messages, so it neither offers to lead nor hands over.
+// witnesses: the leader and the other voters, or a few live nodes if no node votes.
 //
 // Use it only on the node loop. The constructor's arguments must outlive it.
 #pragma once

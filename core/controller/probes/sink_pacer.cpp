@@ -187,7 +187,7 @@ std::vector<AwaitedSink> SinkPacer::failedHooks() const {
 }
 
 std::optional<SetSinkCursor> SinkPacer::nextCursor(const ClusterState& state, MemberId leader) const {
-  if (state.level < kSinkRetentionLevel || state.findNode(leader) == nullptr) return std::nullopt;
+  if (state.findNode(leader) == nullptr) return std::nullopt;
   const SinkCursor* saved = state.sinkCursors.find(kSlowestSinkCursor);
   const bool freesEvents = state.events.size() > state.facts->eventsRetain && slowest_ >= state.oldestEvent();
   if (saved == nullptr ? !hasSeenSink_ : !freesEvents) return std::nullopt;
