@@ -122,9 +122,8 @@ void ClusterEntry::fetchSnapshot(std::vector<MemberId> sources) {
     startConsensus(BootKind::Restart);
   };
   waits("it is fetching a snapshot from another node");
-  joinSnapshot_ =
-      std::make_unique<JoinSnapshot>(SwapParts{base_.loop, base_.log, base_.coordinator, startup_.stack()},
-                                     startup_.log(), std::move(sources), JoinSnapshot::Hooks{waits, start});
+  joinSnapshot_ = std::make_unique<JoinSnapshot>(startup_.swapParts(), startup_.log(), std::move(sources),
+                                                 JoinSnapshot::Hooks{waits, start});
   watch_.checkForRemoval();
 }
 

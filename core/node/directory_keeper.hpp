@@ -21,8 +21,9 @@ class DirectoryKeeper final : public ClusterObserver {
   DirectoryKeeper(const Settings& settings, const RunningPlugins& plugins, Workers& diskWorker, Log& log);
 
   // Locks the directory (unless the store is in memory), reads its record and removes leftovers of a store
-  // change. Call it before the store is opened. Throws NodeFailure if the directory is in use, cannot be
-  // recognized, or was just changed by another process.
+  // change, as the release that made them would. It changes nothing else in an existing directory. Call it
+  // before the store is opened. Throws NodeFailure if the directory is in use, cannot be recognized, or was
+  // just changed by another process.
   void take();
   const FolderRecord& record() const { return record_; }
   // See KnownFolder::inDoubt.

@@ -8,14 +8,17 @@
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
 #include "base/text.hpp"
+#include "config/plugin_choice.hpp"
 #include "config/plugin_variables.hpp"
 #include "datadir/folder_lock.hpp"
 #include "datadir/rejoin_mark.hpp"
 #include "host/loader/plugin_kinds.hpp"
+#include "node/older_cluster.hpp"
 #include "node/settings_view.hpp"
 #include "node/sink_assembly.hpp"
 #include "node/swap/former_plugins.hpp"
 #include "node/swap/peer_survey.hpp"
+#include "runtime/line_log.hpp"
 #include "runtime/log.hpp"
 
 namespace clusterkit {
@@ -89,6 +92,8 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
     chosen.sinks.push_back(chooseSinkPlugin(sink, settings, catalog, libraries));
   checkPluginSections(settings, catalog);
   if (!chosen.folder) return chosen;
+  NoLog nobody;
+  refuseOlderCluster(settings, record, chosen.store, watch.log != nullptr ? *watch.log : nobody);
   addFormerPlugins(settings, record, chosen, catalog, libraries, watch);
   settleStore(settings, record, chosen.store, catalog, libraries, watch);
   return chosen;

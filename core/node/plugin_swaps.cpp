@@ -13,7 +13,7 @@ PluginSwaps::PluginSwaps(NodeBase& base, Startup& startup, LocalMember& member, 
     : base_(base), startup_(startup), member_(member), settings_(settings), onChange_(std::move(onChange)) {}
 
 void PluginSwaps::start() {
-  const SwapParts parts{base_.loop, base_.log, base_.coordinator, startup_.stack()};
+  const SwapParts parts = startup_.swapParts();
   startConsensusSwap(parts);
   if (startup_.plugins().changesTransport) startTransportSwap(parts);
 }
@@ -52,13 +52,13 @@ void PluginSwaps::startTransportSwap(const SwapParts& parts) {
   TransportSwap::Hooks hooks;
   hooks.self = [this] { return member_.self(); };
   hooks.switched = [this] {
-    startup_.transportChanged();
+    startup_.standbys().transportChanged();
     member_.described(member_.describe(settings_));
     member_.reconfigure();
   };
   hooks.changed = [this] { publish(); };
   if (startup_.plugins().chosen.ownPortOptions)
-    hooks.takeOwnPort = [this](auto then) { startup_.takeOwnPort(std::move(then)); };
+    hooks.takeOwnPort = [this](auto then) { startup_.standbys().takeOwnPort(std::move(then)); };
   hooks.mayPause = mayPauseForTransport(settings_);
   hooks.testSecondPort = [this](const std::string& first, const std::string& second, const auto& ifClosed) {
     (void)base_.workers.tryRun([&loop = base_.loop, first, second, ifClosed] {
@@ -66,7 +66,7 @@ void PluginSwaps::startTransportSwap(const SwapParts& parts) {
     });
   };
   transportSwap_ = std::make_unique<TransportSwap>(parts, member_.gate(), settings_.plugins.transport,
-                                                   startup_.nextTransport(), std::move(hooks));
+                                                   startup_.standbys().nextAddress(), std::move(hooks));
 }
 
 std::string PluginSwaps::whyNoNewLog() const {

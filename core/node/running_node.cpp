@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/cluster_generation.hpp"
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
@@ -15,6 +16,7 @@
 #include "node/frontends/loop_pulse.hpp"
 #include "node/machine_metrics.hpp"
 #include "node/settings_view.hpp"
+#include "node/swap/trial_start.hpp"
 
 namespace clusterkit {
 namespace {
@@ -66,7 +68,14 @@ void RunningNode::rehearse() {
                             !pendingRejoin(settings_.node.dataDir);
     if (bootstraps && !settings_.node.voter && !startup_.stack().consensus().quorumOutside())
       return base_.fail(kExitConfiguration, kNonVoterNeedsSeeds);
-    startup_.rehearse();
+    const ClusterId known = startup_.identity().cluster;
+    const ClusterBoot boot = startup_.bootOf(startup_.restarted() ? BootKind::Restart : BootKind::New,
+                                             known ? known : foundingId(base_.loop.random64()));
+    try {
+      rehearseConsensus(startup_.swapParts(), boot, [this](const CallOutcome&) { base_.started(); });
+    } catch (const PluginError& error) {
+      base_.fail(kExitPlugin, error.what());
+    }
   });
 }
 

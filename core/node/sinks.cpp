@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "application/partition_sink.hpp"
+#include "config/plugin_choice.hpp"
 #include "datadir/rejoin_mark.hpp"
 #include "events/callback_sink.hpp"
 #include "events/local_cursor.hpp"

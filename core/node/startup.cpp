@@ -1,11 +1,12 @@
 #include "node/startup.hpp"
 
+#include <array>
 #include <chrono>
 #include <utility>
 
-#include "base/cluster_generation.hpp"
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
+#include "config/plugin_choice.hpp"
 #include "datadir/diverged_mark.hpp"
 #include "datadir/rejoin_mark.hpp"
 #include "datadir/store_faults.hpp"
@@ -51,14 +52,6 @@ std::string withAdvice(Status status, const std::string& reason) {
 
 }  // namespace
 
-void refuseOptions(const std::string& section, const std::string& origin, const PluginError& error) {
-  if (error.status() != Status::Invalid) throw;
-  // An empty origin means that the section was not set in the file.
-  const std::string at = origin.empty() ? "" : origin + ": ";
-  const std::string reason = error.whyNotCreated().empty() ? error.what() : error.whyNotCreated();
-  throw ConfigError(at + "[" + section + "] " + reason);
-}
-
 Startup::Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& plugins)
     : base_(base),
       settings_(settings),
@@ -67,36 +60,8 @@ Startup::Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& 
       consensusConfig_(plugins.consensus.options.config()),
       plugins_{plugins},
       directoryKeeper_(settings, plugins_, base.diskWorker, base.log),
-      stack_(makeStack(plugins)) {
-  addFormerPlugins();
-}
-
-// Until the store shows otherwise, the former plugins are the ones to run.
-void Startup::addFormerPlugins() {
-  if (const auto& former = plugins_.chosen.formerConsensus) {
-    try {
-      stack_.consensus().addStandby(former->component, former->options.config());
-    } catch (const PluginError& error) {
-      refuseOptions(std::string("consensus.") + former->component.id, "", error);
-    }
-    stack_.consensus().exchange();
-    plugins_.changesConsensus = true;
-  }
-  if (const auto& former = plugins_.chosen.formerTransport) {
-    plugins_.changesTransport = true;
-    try {
-      stack_.transport().addStandby(former->component, former->options.config());
-    } catch (const PluginError& error) {
-      dropFormerTransport(error);
-    }
-  }
-}
-
-void Startup::dropFormerTransport(const PluginError& why) {
-  base_.log.warn("former_transport_not_started",
-                 {{"transport", plugins_.transport().component.id}, {"reason", why.what()}});
-  plugins_.changesTransport = false;
-}
+      stack_(makeStack(plugins)),
+      standbys_(swapParts(), plugins_, standbyHooks()) {}
 
 PluginStack Startup::makeStack(const ChosenPlugins& plugins) try {
   return PluginStack({{plugins.store.component, storeConfig_},
@@ -113,18 +78,229 @@ PluginStack Startup::makeStack(const ChosenPlugins& plugins) try {
 
 void Startup::open(std::function<void()> then) {
   opened_ = std::move(then);
+  nextStep();
+}
+
+// These are the steps of a start. They are defined below, in the same order.
+void Startup::nextStep() {
+  static constexpr std::array kSteps{
+      // READ. If the start ends here, the release that wrote the data directory can still use it.
+      &Startup::takeDirectory,
+      &Startup::openStore,
+      &Startup::readIdentity,
+      &Startup::readLogRecord,
+      &Startup::readRestoreMark,
+      &Startup::checkStore,
+      &Startup::checkMembership,
+      // WRITE. The data is this node's, and it is usable.
+      &Startup::finishLogChange,
+      &Startup::confirmDirectory,
+      &Startup::saveBootNumber,
+      &Startup::startTransport,
+  };
+  if (base_.hasFailed()) return;
+  if (stepsBegun_ == kSteps.size()) return opened_();
+  (this->*kSteps[stepsBegun_++])();
+}
+
+void Startup::takeDirectory() {
   try {
     directoryKeeper_.take();
   } catch (const NodeFailure& failure) {
     return base_.fail(failure.exitCode, failure.what());
   }
+  nextStep();
+}
+
+void Startup::openStore() {
   stack_.startStore([this](Result<StoreImage> image) {
-    if (image)
-      storeOpened(image.value());
-    else
-      base_.fail(kExitStore, withAdvice(image.failure().status, image.failure().text));
+    if (!image) return storeFailed(image.failure());
+    log_.image = image.value();
+    nextStep();
   });
 }
+
+void Startup::readIdentity() {
+  loadIdentity(stack_.store(), [this](Result<std::optional<Identity>> found) {
+    if (!found) return storeFailed(found.failure());
+    hasIdentity_ = found.value().has_value();
+    identity_ = found.value().value_or(Identity());
+    nextStep();
+  });
+}
+
+void Startup::readLogRecord() {
+  loadLog(stack_.store(), identity_.cluster, log_.image, [this](Result<StoredLog> log) {
+    if (!log) return storeFailed(log.failure());
+    log_ = log.value();
+    stack_.setImage(log_.image);
+    standbys_.chooseConsensus(log_);
+    nextStep();
+  });
+}
+
+// Only a consensus with an external engine has to know that the store was just restored.
+void Startup::readRestoreMark() {
+  if (!stack_.consensus().engine()) return nextStep();
+  stack_.store().getMeta(kRestoreMarkName, [this](Result<std::optional<std::string>> mark) {
+    if (!mark) return storeFailed(mark.failure());
+    restored_ = isJustRestored(mark.value().value_or(""), log_.image);
+    nextStep();
+  });
+}
+
+// Refuses a store that is damaged, or that belongs to another node or consensus.
+void Startup::checkStore() {
+  const std::string consensus = plugins_.consensus().component.id;
+  FolderRecord record = directoryKeeper_.record();
+  if (!log_.name.plugin.empty()) record.consensus = log_.name.plugin;
+  if (!hasIdentity_ && !log_.image.empty())
+    base_.fail(
+        kExitStore,
+        "the data directory " + settings_.node.dataDir.string() +
+            " holds a log but no identity: move it aside and join as a new member, or restore a copy made "
+            "after its last stop");
+  else if (!hasIdentity_ && directoryKeeper_.inDoubt())
+    base_.fail(
+        kExitStore,
+        "store " + settings_.plugins.store + " is empty, and the data directory " +
+            settings_.node.dataDir.string() +
+            " holds data of store sqlite: start once with plugins.store = sqlite, then change the store");
+  else if (hasIdentity_ && isMarkedDiverged(settings_.node.dataDir, identity_.cluster))
+    base_.fail(kExitInvariant, divergenceAdvice(settings_.node.dataDir));
+  else if (const auto mark = pendingRejoin(settings_.node.dataDir);
+           mark && hasIdentity_ && mark->member == identity_.member)
+    base_.fail(kExitStore, "this node was removed from the cluster, and cannot find the files of store " +
+                               settings_.plugins.store +
+                               ": move them aside, so that it joins as a new member");
+  else if (hasIdentity_ && identity_.nodeId != settings_.node.id)
+    base_.fail(kExitConfiguration, belongsToAnother(settings_.node.dataDir, identity_, settings_.node.id));
+  else if (!log_.image.empty() && !record.consensus.empty() && record.consensus != consensus)
+    base_.fail(kExitConfiguration, ofAnotherConsensus(settings_, record));
+  // Another consensus may use the hard state differently, so its image is checked only after it has failed.
+  else if (const std::string fault = faultOf(log_.image); !fault.empty() && consensus == kDefaultConsensus)
+    blameStore(fault);
+  else
+    nextStep();
+}
+
+// Finds out whether the node resumes its membership, and keeps a single node that has lost its log from
+// silently bootstrapping a new, empty cluster.
+void Startup::checkMembership() {
+  const StoreImage& image = log_.image;
+  // A node without a log knows no other member, so it bootstraps or joins again under the ids that it has.
+  // Otherwise a kill between storing the identity and the first entry would leave it isolated.
+  restarted_ = identity_.cluster && (image.last || image.snapshot.index);
+  lostItsLog_ = !restarted_ && (directoryKeeper_.record().member || (identity_.cluster && image.repairing()));
+  if (lostItsLog_ && !identity_.supersededBy && settings_.cluster.seeds.empty() &&
+      !pendingRejoin(settings_.node.dataDir)) {
+    const std::string lost = image.repairing() ? " has lost its whole log"
+                                               : " has been a member of a cluster, but its store " +
+                                                     settings_.plugins.store + " is empty or gone";
+    return base_.fail(kExitStore,
+                      "the data directory " + settings_.node.dataDir.string() + lost +
+                          ": name other members in cluster.seeds to get it from them; of a cluster of one "
+                          "restore a copy; to bootstrap a new cluster, move the data directory aside");
+  }
+  if (lostItsLog_ && !image.repairing())
+    base_.log.warn("store_is_empty", {{"store", settings_.plugins.store}, {"then", "the node joins again"}});
+  standbys_.chooseTransport(restarted_);
+  nextStep();
+}
+
+void Startup::finishLogChange() {
+  if (!log_.needsAdoption) return nextStep();
+  adoptLog(stack_.store(), identity_.cluster, log_, [this](Result<StoredLog> log) {
+    if (!log) return storeFailed(log.failure());
+    log_ = log.value();
+    nextStep();
+  });
+}
+
+void Startup::confirmDirectory() {
+  directoryKeeper_.confirm(restarted_);
+  base_.coordinator.addObserver(directoryKeeper_);
+  nextStep();
+}
+
+// The boot number is on disk before this run sends anything under it.
+void Startup::saveBootNumber() {
+  previousBoot_ = identity_.boot;
+  while (!identity_.member) identity_.member = MemberId(base_.loop.random64());
+  identity_.nodeId = settings_.node.id;
+  identity_.boot = nextBoot(identity_.boot, base_.loop.wall());
+  directoryKeeper_.setMember(identity_.member, identity_.boot);
+  save([this] { nextStep(); });
+}
+
+void Startup::startTransport() {
+  try {
+    plugins_.address = stack_.startTransport(identity_.member);
+  } catch (const PluginError& error) {
+    return base_.fail(exitCodeOf(error.status(), settings_.transport), error.what());
+  }
+  standbys_.startTransport(identity_.member, [this] { nextStep(); });
+}
+
+// ClusterEntry continues the start with the following functions.
+
+void Startup::save(std::function<void()> then) {
+  saveIdentity(stack_.store(), identity_, [this, then = std::move(then)](CallOutcome outcome) {
+    if (base_.stopping && base_.hasStarted())
+      return;  // The plugins are being stopped, so nothing may be started any more.
+    if (outcome.ok())
+      then();
+    else
+      base_.fail(kExitStore,
+                 "the identity of the node cannot be stored: " + withAdvice(outcome.status, outcome.text));
+  });
+}
+
+void Startup::saveWithLog(std::uint64_t number, std::function<void()> then) {
+  if (number == 0) return save(std::move(then));
+  log_.name = {number, plugins_.consensus().component.id, 0};
+  stack_.store().putMeta(kLogRecordName, encodeLogRecord(identity_.cluster, log_.name),
+                         [this, then = std::move(then)](const CallOutcome& outcome) {
+                           if (base_.stopping) return;
+                           if (outcome.ok()) return save(then);
+                           storeFailed({outcome.status, outcome.text});
+                         });
+}
+
+// A fetched snapshot resets the vote, which this member may already have given.
+bool Startup::refusesToFetch() {
+  if (log_.image.empty() && !log_.image.repairing()) return false;
+  base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() +
+                             " has lost its whole log: move it aside, and join as a new member");
+  return true;
+}
+
+ClusterBoot Startup::bootOf(BootKind kind, ClusterId cluster) const {
+  return {kind, logIdOf(cluster, log_.name.number), self(), identity_.boot, previousBoot_, restored_};
+}
+
+bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
+  stack_.startConsensus(bootOf(kind, cluster));
+  return true;
+} catch (const PluginError& error) {
+  base_.fail(kExitPlugin, error.what());
+  return false;
+}
+
+void Startup::consensusChanged(const LogName& log, bool restored) {
+  log_.name = log;
+  restored_ = restored;
+  standbys_.consensusChanged();
+}
+
+Standbys::Hooks Startup::standbyHooks() {
+  return {.fail = [this](int exitCode, const std::string& reason) { base_.fail(exitCode, reason); },
+          .isEnding = [this] { return base_.hasFailed() || (base_.stopping && base_.hasStarted()); },
+          .droppedTransport = [this] { directoryKeeper_.confirm(restarted_); },
+          .switched = [this] { directoryKeeper_.pluginsChanged(); }};
+}
+
+void Startup::storeFailed(const Failure& why) { base_.fail(kExitStore, withAdvice(why.status, why.text)); }
 
 // If the consensus fails at a restart, the store may have given it damaged data. Then the store is blamed.
 void Startup::pluginFailed(const std::string& reason, PluginExit exit) {
@@ -139,7 +315,7 @@ void Startup::pluginFailed(const std::string& reason, PluginExit exit) {
   const auto fail = [this, reason, exit] { base_.fail(static_cast<int>(exit), reason); };
   if (exit == PluginExit::StoreFailed || !restarted_ || base_.coordinator.current().exists()) return fail();
   base_.loop.timerAfter(kFaultSearchTimeout, fail);
-  findFault(stack_.store(), image_, [this, fail](const std::string& fault) {
+  findFault(stack_.store(), log_.image, [this, fail](const std::string& fault) {
     if (fault.empty() || base_.stopping)
       fail();
     else
@@ -153,226 +329,6 @@ void Startup::blameStore(const std::string& fault) {
       "store " + settings_.plugins.store + " is at fault in the data directory " +
           settings_.node.dataDir.string() + ": " + fault +
           ". Move the directory aside and join as a new member, or restore a copy made after its last stop");
-}
-
-void Startup::storeOpened(const StoreImage& image) {
-  image_ = image;
-  loadIdentity(stack_.store(), [this](Result<std::optional<Identity>> found) {
-    if (found)
-      chooseConsensus(std::move(found.value()));
-    else
-      base_.fail(kExitStore, withAdvice(found.failure().status, found.failure().text));
-  });
-}
-
-// The store decides, because folder.json is written only after a switch.
-void Startup::chooseConsensus(std::optional<Identity> found) {
-  const ClusterId cluster = found ? found->cluster : ClusterId();
-  loadLog(stack_.store(), cluster, image_, [this, found = std::move(found)](Result<StoredLog> log) mutable {
-    if (!log) return base_.fail(kExitStore, withAdvice(log.failure().status, log.failure().text));
-    log_ = log.value().name;
-    image_ = log.value().image;
-    stack_.setImage(image_);
-    if (plugins_.changesConsensus && (image_.empty() || log_.plugin == settings_.plugins.consensus)) {
-      stack_.consensus().exchange();
-      plugins_.changesConsensus = false;
-    }
-    loadRestoreMark(std::move(found));
-  });
-}
-
-void Startup::loadRestoreMark(std::optional<Identity> found) {
-  if (!stack_.consensus().engine()) return identityLoaded(std::move(found));
-  stack_.store().getMeta(
-      kRestoreMarkName, [this, found = std::move(found)](Result<std::optional<std::string>> mark) mutable {
-        if (!mark) return base_.fail(kExitStore, withAdvice(mark.failure().status, mark.failure().text));
-        restored_ = isJustRestored(mark.value().value_or(""), image_);
-        identityLoaded(std::move(found));
-      });
-}
-
-bool Startup::refusesStore(const std::optional<Identity>& found) {
-  const std::string consensus = plugins_.consensus().component.id;
-  FolderRecord record = directoryKeeper_.record();
-  if (!log_.plugin.empty()) record.consensus = log_.plugin;
-  if (!found && !image_.empty())
-    base_.fail(
-        kExitStore,
-        "the data directory " + settings_.node.dataDir.string() +
-            " holds a log but no identity: move it aside and join as a new member, or restore a copy made "
-            "after its last stop");
-  else if (!found && directoryKeeper_.inDoubt())
-    base_.fail(
-        kExitStore,
-        "store " + settings_.plugins.store + " is empty, and the data directory " +
-            settings_.node.dataDir.string() +
-            " holds data of store sqlite: start once with plugins.store = sqlite, then change the store");
-  else if (found && isMarkedDiverged(settings_.node.dataDir, found->cluster))
-    base_.fail(kExitInvariant, divergenceAdvice(settings_.node.dataDir));
-  else if (const auto mark = pendingRejoin(settings_.node.dataDir);
-           mark && found && mark->member == found->member)
-    base_.fail(kExitStore, "this node was removed from the cluster, and cannot find the files of store " +
-                               settings_.plugins.store +
-                               ": move them aside, so that it joins as a new member");
-  else if (found && found->nodeId != settings_.node.id)
-    base_.fail(kExitConfiguration, belongsToAnother(settings_.node.dataDir, *found, settings_.node.id));
-  else if (!image_.empty() && !record.consensus.empty() && record.consensus != consensus)
-    base_.fail(kExitConfiguration, ofAnotherConsensus(settings_, record));
-  // Another consensus may use the hard state differently, so its image is checked only after it has failed.
-  else if (const std::string fault = faultOf(image_); !fault.empty() && consensus == kDefaultConsensus)
-    blameStore(fault);
-  return base_.hasFailed();
-}
-
-void Startup::identityLoaded(std::optional<Identity> found) {
-  if (refusesStore(found)) return;
-  if (found) identity_ = *found;
-  // A node without a log knows no other member, so it bootstraps or joins again under the ids that it has.
-  // Otherwise a kill between storing the identity and the first entry would leave it isolated.
-  restarted_ = identity_.cluster && (image_.last || image_.snapshot.index);
-  lostItsLog_ =
-      !restarted_ && (directoryKeeper_.record().member || (identity_.cluster && image_.repairing()));
-  if (refusesToBootstrap()) return;
-  if (lostItsLog_ && !image_.repairing())
-    base_.log.warn("store_is_empty", {{"store", settings_.plugins.store}, {"then", "the node joins again"}});
-  plugins_.changesTransport = plugins_.changesTransport && restarted_;
-  directoryKeeper_.confirm(restarted_);
-  base_.coordinator.addObserver(directoryKeeper_);
-  previousBoot_ = identity_.boot;
-  while (!identity_.member) identity_.member = MemberId(base_.loop.random64());
-  identity_.nodeId = settings_.node.id;
-  // The boot number is on disk before this run sends anything under it.
-  identity_.boot = nextBoot(identity_.boot, base_.loop.wall());
-  directoryKeeper_.setMember(identity_.member, identity_.boot);
-  save([this] { startTransport(); });
-}
-
-void Startup::save(std::function<void()> then) {
-  saveIdentity(stack_.store(), identity_, [this, then = std::move(then)](CallOutcome outcome) {
-    if (base_.stopping && base_.hasStarted())
-      return;  // The plugins are being stopped, so nothing may be started any more.
-    if (outcome.ok())
-      then();
-    else
-      base_.fail(kExitStore,
-                 "the identity of the node cannot be stored: " + withAdvice(outcome.status, outcome.text));
-  });
-}
-
-void Startup::startTransport() {
-  try {
-    transport_ = stack_.startTransport(identity_.member);
-  } catch (const PluginError& error) {
-    return base_.fail(exitCodeOf(error.status(), settings_.transport), error.what());
-  }
-  if (plugins_.changesTransport) startFormerTransport();
-  if (base_.hasFailed()) return;
-  if (plugins_.changesTransport || !plugins_.chosen.ownPortOptions) return opened_();
-  // The former transport has not started, so its port is free.
-  takeOwnPort([this](const TransportAddress&) {
-    transportChanged();
-    opened_();
-  });
-}
-
-void Startup::startFormerTransport() try {
-  nextTransport_ = std::exchange(transport_, stack_.transport().startStandby(identity_.member));
-  stack_.transport().exchange();
-} catch (const PluginError& error) {
-  if (error.status() == Status::Conflict) return base_.fail(kExitAddressInUse, error.what());
-  dropFormerTransport(error);
-  directoryKeeper_.confirm(restarted_);
-}
-
-void Startup::transportChanged() {
-  transport_ = nextTransport_;
-  plugins_.changesTransport = false;
-  directoryKeeper_.pluginsChanged();
-}
-
-void Startup::consensusChanged(const LogName& log, bool restored) {
-  log_ = log;
-  restored_ = restored;
-  plugins_.changesConsensus = false;
-  directoryKeeper_.pluginsChanged();
-}
-
-// The step may destroy the standby, so it runs in a turn of its own.
-void Startup::afterStandbyStops(std::function<void()> step) {
-  stack_.transport().stopStandby([this, step = std::move(step)] {
-    base_.loop.post([this, step] {
-      try {
-        if (!base_.hasFailed() && !(base_.stopping && base_.hasStarted())) step();
-      } catch (const PluginError& error) {
-        transportChanged();  // The next start needs only the configured transport.
-        base_.fail(error.status() == Status::Conflict ? kExitAddressInUse : kExitPlugin, error.what());
-      }
-    });
-  });
-}
-
-// An instance starts only once, so a new one replaces the standby.
-void Startup::takeOwnPort(std::function<void(const TransportAddress&)> then) {
-  plugins_.atOwnPort = true;
-  afterStandbyStops([this, then = std::move(then)] {
-    const ChosenPlugins& chosen = plugins_.chosen;
-    stack_.transport().addStandby(chosen.transport.component, chosen.ownPortOptions.value().config());
-    stack_.transport().exchange();
-    afterStandbyStops([this, then] {
-      nextTransport_ = stack_.transport().start(identity_.member);
-      then(nextTransport_);
-    });
-  });
-}
-
-void Startup::saveWithLog(std::uint64_t number, std::function<void()> then) {
-  if (number == 0) return save(std::move(then));
-  log_ = {number, plugins_.consensus().component.id, 0};
-  stack_.store().putMeta(kLogRecordName, encodeLogRecord(identity_.cluster, log_),
-                         [this, then = std::move(then)](const CallOutcome& outcome) {
-                           if (base_.stopping) return;
-                           if (outcome.ok()) return save(then);
-                           base_.fail(kExitStore, withAdvice(outcome.status, outcome.text));
-                         });
-}
-
-// Keeps a single node that has lost its log from silently bootstrapping a new, empty cluster.
-bool Startup::refusesToBootstrap() {
-  if (!lostItsLog_ || identity_.supersededBy || !settings_.cluster.seeds.empty()) return false;
-  if (pendingRejoin(settings_.node.dataDir)) return false;
-  const std::string lost = image_.repairing() ? " has lost its whole log"
-                                              : " has been a member of a cluster, but its store " +
-                                                    settings_.plugins.store + " is empty or gone";
-  base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() + lost +
-                             ": name other members in cluster.seeds to get it from them; of a cluster of one "
-                             "restore a copy; to bootstrap a new cluster, move the data directory aside");
-  return true;
-}
-
-// A fetched snapshot resets the vote, which this member may already have given.
-bool Startup::refusesToFetch() {
-  if (image_.empty() && !image_.repairing()) return false;
-  base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() +
-                             " has lost its whole log: move it aside, and join as a new member");
-  return true;
-}
-
-bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
-  stack_.startConsensus(
-      {kind, logIdOf(cluster, log_.number), self(), identity_.boot, previousBoot_, restored_, trialStart_});
-  return true;
-} catch (const PluginError& error) {
-  base_.fail(kExitPlugin, error.what());
-  return false;
-}
-
-// Start and stop happen in one turn of the loop, so the consensus has no time to vote or to send.
-void Startup::rehearse() {
-  trialStart_ = true;
-  base_.coordinator.attach(stack_, identity_.member, identity_.boot);
-  const ClusterId cluster = identity_.cluster ? identity_.cluster : foundingId(base_.loop.random64());
-  if (startConsensus(restarted_ ? BootKind::Restart : BootKind::New, cluster))
-    stack_.stopConsensus([this](const CallOutcome&) { base_.started(); });
 }
 
 }  // namespace clusterkit

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "config/chosen_plugins.hpp"
@@ -11,6 +10,7 @@
 #include "node/directory_keeper.hpp"
 #include "node/membership_log.hpp"
 #include "node/node_base.hpp"
+#include "node/swap/standbys.hpp"
 #include "swap/log_record.hpp"
 
 namespace clusterkit {
@@ -25,14 +25,13 @@ class Startup {
   // object.
   Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& plugins);
 
-  // Takes the data directory, opens the store, stores the identity with a new boot number, and starts the
-  // transport. Then calls `then`, unless the node has failed.
+  // Reads and checks the data directory and the store. Only then stores the identity with a new boot number,
+  // and starts the transport. Then calls `then`, unless the node has failed.
   void open(std::function<void()> then);
   // Stores identity(). Then calls `then`, unless that has failed or a started node is stopping.
   void save(std::function<void()> then);
-  // Starts the consensus and stops it at once, without other nodes noticing, and completes the node's start.
-  // A trial start calls it after open(), instead of entering the cluster.
-  void rehearse();
+  // Returns what a consensus has to know about this node and this run.
+  ClusterBoot bootOf(BootKind kind, ClusterId cluster) const;
   // Starts the consensus. Returns false, and fails the node, if the plugin refuses.
   bool startConsensus(BootKind kind, ClusterId cluster);
   // Stores the number of the log that a joining node is about to receive, and then works like save().
@@ -40,22 +39,19 @@ class Startup {
   // Returns true, and fails the node, if the store cannot safely receive a snapshot before the consensus
   // starts.
   bool refusesToFetch();
-  // These report that the node has switched to the configured plugin. See CK_RUN_RESTORED for `restored`.
+  // Reports that the store now holds `log`, of the configured consensus. See CK_RUN_RESTORED for `restored`.
   void consensusChanged(const LogName& log, bool restored);
-  void transportChanged();
-  // Stops both transports, and starts the configured one at the port that the former one had. Then calls
-  // `then`, unless the node has failed or is stopping.
-  void takeOwnPort(std::function<void(const TransportAddress&)> then);
 
   DirectoryKeeper& folder() { return directoryKeeper_; }
   PluginStack& stack() { return stack_; }
+  Standbys& standbys() { return standbys_; }
+  SwapParts swapParts() { return {base_.loop, base_.log, base_.coordinator, stack_}; }
   // This and the following accessors are valid once open() has called `then`.
   Identity& identity() { return identity_; }
-  const TransportAddress& transport() const { return transport_; }
-  const TransportAddress& nextTransport() const { return nextTransport_; }
+  const TransportAddress& transport() const { return plugins_.address; }
   const RunningPlugins& plugins() const { return plugins_; }
-  const LogName& log() const { return log_; }
-  Peer self() const { return {identity_.member, transport_.endpoint, transport_.publicKey}; }
+  const LogName& log() const { return log_.name; }
+  Peer self() const { return {identity_.member, transport().endpoint, transport().publicKey}; }
   // Returns the boot number of the data directory's previous run, or 0 if there was none.
   std::uint64_t previousBoot() const { return previousBoot_; }
   // Returns true if the store holds a cluster's log or snapshot, so that the node resumes its membership.
@@ -65,19 +61,25 @@ class Startup {
 
  private:
   PluginStack makeStack(const ChosenPlugins& plugins);
-  void storeOpened(const StoreImage& image);
-  void addFormerPlugins();
-  void chooseConsensus(std::optional<Identity> found);
-  void startFormerTransport();
-  void dropFormerTransport(const PluginError& why);
-  void afterStandbyStops(std::function<void()> step);
-  void loadRestoreMark(std::optional<Identity> found);
-  void identityLoaded(std::optional<Identity> found);
-  bool refusesStore(const std::optional<Identity>& found);
-  bool refusesToBootstrap();
+  Standbys::Hooks standbyHooks();
+
+  // Each step ends with a call of nextStep(), at once or later, or fails the node.
+  void nextStep();
+  void takeDirectory();
+  void openStore();
+  void readIdentity();
+  void readLogRecord();
+  void readRestoreMark();
+  void checkStore();
+  void checkMembership();
+  void finishLogChange();
+  void confirmDirectory();
+  void saveBootNumber();
+  void startTransport();
+
+  void storeFailed(const Failure& why);
   void pluginFailed(const std::string& reason, PluginExit exit);
   void blameStore(const std::string& fault);
-  void startTransport();
 
   NodeBase& base_;
   const Settings& settings_;
@@ -86,19 +88,13 @@ class Startup {
   DirectoryKeeper directoryKeeper_;
   PeerNamingLog stackLog_{base_.log, base_.coordinator};
   PluginStack stack_;
-  StoreImage image_;
+  Standbys standbys_;
   std::function<void()> opened_;
+  std::size_t stepsBegun_ = 0;
   Identity identity_;
-  TransportAddress transport_, nextTransport_;
-  LogName log_;
+  StoredLog log_;
   std::uint64_t previousBoot_ = 0;
-  bool restarted_ = false, lostItsLog_ = false, restored_ = false, trialStart_ = false;
+  bool hasIdentity_ = false, restarted_ = false, lostItsLog_ = false, restored_ = false;
 };
-
-// Turns an error from creating a plugin instance into ConfigError if its status is Invalid, and otherwise
-// rethrows it. An instance reads its options only while it is created, so Invalid means that the
-// configuration is wrong. Call it only inside the handler that has caught `error`.
-[[noreturn]] void refuseOptions(const std::string& section, const std::string& origin,
-                                const PluginError& error);
 
 }  // namespace clusterkit

@@ -5,7 +5,9 @@
 
 #include "base/exit_code.hpp"
 #include "cluster/model/sink_cursor.hpp"
+#include "config/plugin_choice.hpp"
 #include "datadir/folder_lock.hpp"
+#include "datadir/identity.hpp"
 #include "datadir/old_copy_mark.hpp"
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
@@ -16,7 +18,6 @@
 #include "node/cursor_names.hpp"
 #include "node/programs.hpp"
 #include "node/settings_view.hpp"
-#include "node/startup.hpp"
 #include "node/swap/grace_keeper.hpp"
 #include "runtime/line_log.hpp"
 #include "swap/log_record.hpp"

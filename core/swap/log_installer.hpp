@@ -14,7 +14,7 @@ namespace clusterkit {
 //
 // | step                                           | next start                                  |
 // | the record names the next log                  | old log, which leads to the seal again      |
-// | the snapshot is committed, which drops the log | new log, after loadLog() has done the rest  |
+// | the snapshot is committed, which drops the log | new log, after adoptLog() has done the rest |
 // | record and hard state are those of the new log | new log                                     |
 class LogInstaller {
  public:

@@ -1,6 +1,17 @@
 #include "swap/log_record.hpp"
 
 namespace clusterkit {
+namespace {
+
+StoreImage adoptedImage(StoreImage image) {
+  image.term = image.lastTerm = image.snapshot.term;
+  image.votedFor = image.commit = image.flags = 0;
+  image.first = image.last = {};
+  image.highWater = image.snapshot.index;
+  return image;
+}
+
+}  // namespace
 
 std::string encodeLogRecord(ClusterId cluster, const LogName& current, const LogName& next) {
   std::string text = hex64(cluster.value);
@@ -11,12 +22,9 @@ std::string encodeLogRecord(ClusterId cluster, const LogName& current, const Log
 }
 
 void adoptLog(StorePort& store, ClusterId cluster, StoredLog log, StoredLogHandler done) {
-  StoreImage& image = log.image;
-  image.term = image.lastTerm = image.snapshot.term;
-  image.votedFor = image.commit = image.flags = 0;
-  image.first = image.last = {};
-  image.highWater = image.snapshot.index;
-  store.putMetaAndTerm(kLogRecordName, encodeLogRecord(cluster, log.name), image.term,
+  log.image = adoptedImage(log.image);
+  log.needsAdoption = false;
+  store.putMetaAndTerm(kLogRecordName, encodeLogRecord(cluster, log.name), log.image.term,
                        [log, done = std::move(done)](const CallOutcome& outcome) mutable {
                          if (outcome.ok())
                            done(std::move(log));
@@ -26,7 +34,7 @@ void adoptLog(StorePort& store, ClusterId cluster, StoredLog log, StoredLogHandl
 }
 
 void loadLog(StorePort& store, ClusterId cluster, StoreImage image, StoredLogHandler done) {
-  store.getMeta(kLogRecordName, [&store, cluster, image = std::move(image),
+  store.getMeta(kLogRecordName, [cluster, image = std::move(image),
                                  done = std::move(done)](Result<std::optional<std::string>> value) mutable {
     if (!value) return done(value.failure());
     const std::optional<LogRecord> record = decodeLogRecord(cluster, value.value().value_or(""));
@@ -37,7 +45,7 @@ void loadLog(StorePort& store, ClusterId cluster, StoreImage image, StoredLogHan
           Failure{Status::Corrupt, std::string("the store's value ") + kLogRecordName + " cannot be read"});
     // A higher term shows that the new consensus has run, so its votes must not be reset.
     if (record->nextHasBegun(image) && image.term >= next.term) return done(StoredLog{next, image});
-    if (record->nextHasBegun(image)) return adoptLog(store, cluster, {next, image}, std::move(done));
+    if (record->nextHasBegun(image)) return done(StoredLog{next, adoptedImage(image), true});
     if (image.snapshot.term < current.term)
       return done(Failure{Status::Corrupt, "the store has lost the first snapshot of consensus " +
                                                current.plugin +

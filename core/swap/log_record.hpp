@@ -53,6 +53,8 @@ inline std::optional<LogRecord> decodeLogRecord(ClusterId cluster, const std::st
 struct StoredLog {
   LogName name;
   StoreImage image;
+  // A crash has prevented adoptLog(), which must run before a consensus starts. `image` anticipates it.
+  bool needsAdoption = false;
 };
 using StoredLogHandler = UniqueFunction<void(Result<StoredLog>)>;
 
@@ -60,9 +62,8 @@ using StoredLogHandler = UniqueFunction<void(Result<StoredLog>)>;
 // committed. No consensus may have run on that snapshot.
 void adoptLog(StorePort& store, ClusterId cluster, StoredLog log, StoredLogHandler done);
 
-// Finds out which log a store holds that was opened with `image`, and calls adoptLog() if a crash has
-// prevented that. A record of another cluster or generation is ignored. Fails if the store fails or is
-// damaged.
+// Finds out which log a store holds that was opened with `image`, and writes nothing. A record of another
+// cluster or generation is ignored. Fails if the store fails or is damaged.
 void loadLog(StorePort& store, ClusterId cluster, StoreImage image, StoredLogHandler done);
 
 }  // namespace clusterkit

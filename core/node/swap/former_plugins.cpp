@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "config/former_section.hpp"
+#include "config/plugin_choice.hpp"
 #include "datadir/recorded_options.hpp"
 #include "host/loader/plugin_refused.hpp"
 #include "net/address.hpp"
@@ -90,13 +91,6 @@ bool mayPauseForTransport(const Settings& settings) {
   return std::ranges::none_of(settings.sections, [](const ConfigSection& section) {
     return section.kind == "transport" && !section.instance.empty();
   });
-}
-
-ChosenPlugin choosePlugin(const Settings& settings, const ConfigSection& section,
-                          const PluginCatalog& catalog, PluginLibraries& libraries, const std::string& id) {
-  const ck_component& component = libraries.component(catalog, section.kind, id);
-  return {component, pluginOptions(settings, section, component),
-          catalog.resolve(section.kind, id).file->path.string(), component.version};
 }
 
 std::string chooseFormerPlugins(Settings& settings, const FolderRecord& record, ChosenPlugins& chosen,

@@ -15,10 +15,6 @@ namespace clusterkit {
 // Their configurations have no section such as [transport.tls]. It does not block.
 bool mayPauseForTransport(const Settings& settings);
 
-// Loads a plugin and checks its options. Throws ConfigError or PluginRefused.
-ChosenPlugin choosePlugin(const Settings& settings, const ConfigSection& section,
-                          const PluginCatalog& catalog, PluginLibraries& libraries, const std::string& id);
-
 // Sets the former plugins and the options to record in `chosen`, and moves the configured transport to a
 // second port if the former one has its port. A former plugin has the recorded options, overwritten by its
 // own section. Throws ConfigError or PluginRefused if the former consensus is unusable. If the former

@@ -5,6 +5,7 @@
 
 #include "config/chosen_plugins.hpp"
 #include "facade/local_node.hpp"
+#include "host/ports/transport_port.hpp"
 #include "join/plugin_names.hpp"
 
 namespace clusterkit {
@@ -19,6 +20,8 @@ struct RunningPlugins {
   bool changesConsensus = false, changesTransport = false;
   // The configured transport has moved from its second port to the configured one.
   bool atOwnPort = false;
+  // Peers reach the running transport at this address, once it has started.
+  TransportAddress address = {};
 
   const ChosenPlugin& consensus() const {
     return changesConsensus && chosen.formerConsensus ? *chosen.formerConsensus : chosen.consensus;

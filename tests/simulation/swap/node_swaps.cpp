@@ -53,7 +53,7 @@ void SimNode::openLog(const StoreImage& image) {
                                                               : startWith(image, joined);
                                    });
   }
-  loadLog(stack_->store(), identity_.cluster, image, [this, running](Result<StoredLog> log) {
+  const auto start = [this, running](Result<StoredLog> log) {
     if (!log) return fatal(log.failure().text, PluginExit::StoreFailed);
     LogName& name = log.value().name;
     if (name.plugin.empty()) name = {plugins_.joinedLog, running, 0};
@@ -65,6 +65,10 @@ void SimNode::openLog(const StoreImage& image) {
     }
     stack_->setImage(log.value().image);
     startWith(log.value().image, name);
+  };
+  loadLog(stack_->store(), identity_.cluster, image, [this, start](Result<StoredLog> log) {
+    if (!log || !log.value().needsAdoption) return start(std::move(log));
+    adoptLog(stack_->store(), identity_.cluster, log.value(), start);
   });
 }
 
