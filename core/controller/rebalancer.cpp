@@ -182,7 +182,7 @@ Rebalancer::Basis Rebalancer::servingOf(const ClusterState& state, Basis basis) 
   return basis;
 }
 
-// Without a policy in the state there may be nodes that do not know the word "safe".
+// A cluster that was migrated from 0.1 has no policy at first, and only a policy can turn on the safe mode.
 Rebalancer::Rebalancer(const RebalancePolicy& own, PlanSource plans, FailoverSource failovers)
     : own_(own), plans_(std::move(plans)), failovers_(std::move(failovers)), policy_(own) {
   if (own_.handoff == HandoffMode::Safe) policy_.handoff = HandoffMode::Acknowledged;

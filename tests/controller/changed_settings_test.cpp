@@ -14,7 +14,6 @@ class ChangedSettings : public testing::Test {
  protected:
   static ClusterSimOptions options() {
     ClusterSimOptions options;
-    options.level = 1;
     options.replicationFactor = 2;
     return options;
   }

@@ -1,16 +1,10 @@
-// All clocks are stepped: from feature level 3 on the controller adjusts the time of the state.
+// All clocks are stepped: the controller adjusts the time of the state.
 #include <gtest/gtest.h>
 
 #include "cluster_sim.hpp"
 
 namespace clusterkit::test {
 namespace {
-
-ClusterSimOptions clusterAtLevel(FeatureLevel level) {
-  ClusterSimOptions options;
-  options.level = level;
-  return options;
-}
 
 // Moves all clocks a year ahead for 4 s, and writes meanwhile.
 void takeClockExcursion(ClusterSim& sim) {
@@ -22,7 +16,7 @@ void takeClockExcursion(ClusterSim& sim) {
 }
 
 TEST(SteppedClock, IsAdjustedOnceAndATokenExpiresOnTime) {
-  ClusterSim sim(clusterAtLevel(3), 3);
+  ClusterSim sim({}, 3);
   const WallTime expiry = sim.nowPair().wall + seconds(2 + 60);
   takeClockExcursion(sim);
   sim.run(seconds(3));
@@ -33,7 +27,7 @@ TEST(SteppedClock, IsAdjustedOnceAndATokenExpiresOnTime) {
 }
 
 TEST(SteppedClock, IsAdjustedByALeaderThatHasNotSeenTheStep) {
-  ClusterSim sim(clusterAtLevel(3), 3);
+  ClusterSim sim({}, 3);
   takeClockExcursion(sim);
   sim.controller.onBecomeLeader(sim.state(), sim.consensus, std::nullopt, sim.nowPair());
   sim.run(seconds(3));
@@ -41,15 +35,8 @@ TEST(SteppedClock, IsAdjustedByALeaderThatHasNotSeenTheStep) {
   EXPECT_TRUE(sim.state().tokens.find("t")->expired(sim.nowPair().wall + seconds(60)));
 }
 
-TEST(SteppedClock, IsLeftAloneBelowLevel3) {
-  ClusterSim sim(clusterAtLevel(2), 3);
-  takeClockExcursion(sim);
-  sim.run(seconds(5));
-  EXPECT_GT(sim.state().lastStamp, sim.nowPair().wall);
-}
-
 TEST(SteppedClock, CostsATokenNothingWhenTheClocksWereBehind) {
-  ClusterSim sim(clusterAtLevel(3), 3);
+  ClusterSim sim({}, 3);
   sim.apply(CreateToken{"t", std::string(kSecretHashBytes, 'h'), {parseRule("nodes=read")}, seconds(60)});
   const WallTime expiry = sim.state().tokens.find("t")->expiresAt;
   sim.wallJump = -std::chrono::hours(365 * 24);

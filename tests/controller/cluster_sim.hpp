@@ -31,7 +31,7 @@ struct ClusterSimOptions {
   RebalancePolicy rebalance;
   Duration commitDelay = milliseconds(5);
   std::uint64_t leaderRestarts = 0;  // that the state does not know of
-  FeatureLevel level = 0;            // of the cluster and of all nodes; from 1 on it begins without a policy
+  FeatureLevel level = kOldestLiveLevel;  // All nodes know just this level. The cluster has no policy yet.
   bool quorumOutside = false;        // the leader commits alone, also when it is cut off from the nodes
   FailoverSource failovers = {};
 };
@@ -210,7 +210,7 @@ class ClusterSim {
   };
 
   NodeSpec ofLevel(NodeSpec node) const {
-    if (options_.level > 0) node.version = versionWithLevel("0.2.0", options_.level);
+    node.version = versionWithLevel("0.8.0", options_.level);
     return node;
   }
 

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 class CopyPacing : public testing::Test {
  protected:
   explicit CopyPacing(std::uint32_t partitions = 32)
-      : sim_({.partitions = partitions, .rebalance = {.grace = 1h}, .level = 3}, 3) {
+      : sim_({.partitions = partitions, .rebalance = {.grace = 1h}}, 3) {
     sink_.delivered = newest();
     sim_.join(4);
     run();

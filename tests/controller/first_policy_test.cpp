@@ -18,7 +18,7 @@ using test::ClusterSim;
 constexpr std::uint32_t kGrace = 2;
 
 TEST(FirstPolicy, AClusterWithoutOneGetsTheLeadersBeforeASecondNodeJoins) {
-  ClusterSim sim({.rebalance = {.grace = seconds(3)}, .level = 1});
+  ClusterSim sim({.rebalance = {.grace = seconds(3)}});
   sim.run(milliseconds(20));
   ASSERT_TRUE(sim.state().rebalancePolicy);
   EXPECT_EQ(sim.state().rebalancePolicy->grace, seconds(3));
@@ -27,31 +27,23 @@ TEST(FirstPolicy, AClusterWithoutOneGetsTheLeadersBeforeASecondNodeJoins) {
   EXPECT_EQ(sim.proposed<SetRebalancePolicy>(), 1U);
 }
 
-void upgradeAtOnce(ClusterSim& sim) {
-  for (const std::uint64_t n : {1, 2, 3}) {
-    NodeSpec spec = sim.node(n).spec;
-    spec.version = "0.2.0+level.1";
-    ASSERT_TRUE(sim.apply(UpdateNode{spec}).applied());
-  }
-}
-
-TEST(FirstPolicy, ComesWithTheFeatureLevelAndNeverBefore) {
-  ClusterSim sim({}, 3);
-  upgradeAtOnce(sim);
-  sim.run(minutes(5));
-  EXPECT_EQ(sim.proposed<SetRebalancePolicy>(), 0U) << "an older node would stop at it";
-  sim.apply(RaiseLevel{1});
+TEST(FirstPolicy, ComesWithTheMigrationAndNeverBefore) {
+  ClusterSim sim({.rebalance = {}, .level = 0});
+  EXPECT_FALSE(firstPolicy(sim.state(), {}));
+  ASSERT_TRUE(sim.apply(MigrateCluster{}).applied());
   sim.run(milliseconds(20));
   EXPECT_EQ(sim.state().rebalancePolicy, (RebalancePolicy{.version = sim.state().appliedIndex.value}));
 }
 
-// Version 0.1.0 does not know the word "safe".
-TEST(FirstPolicy, BelowItsLevelSafeIsAcknowledged) {
-  ClusterSim sim({.rebalance = {.handoff = HandoffMode::Safe}}, 3);
-  ASSERT_TRUE(sim.state().rebalance);
-  EXPECT_EQ(sim.state().rebalance->handoff, HandoffMode::Acknowledged);
-  upgradeAtOnce(sim);
-  sim.apply(RaiseLevel{1});
+TEST(FirstPolicy, WaitsForARebalanceThatBeganInAnotherMode) {
+  ClusterSim sim({.rebalance = {.handoff = HandoffMode::Safe}, .level = 0});
+  sim.join(2);
+  const MemberId first = ClusterSim::member(1), second = ClusterSim::member(2);
+  ASSERT_TRUE(sim.apply(SetNodeStatus{second, 0, NodeStatus::Active, {}, {}, {}}).applied());
+  StartRebalance start{sim.state().mapEpoch(), RebalanceTrigger::Manual, {}, HandoffMode::Acknowledged, {}};
+  start.moves.push_back({PartitionId(0), {first, second}});
+  ASSERT_TRUE(sim.apply(start).applied());
+  ASSERT_TRUE(sim.apply(MigrateCluster{}).applied());
   sim.run(seconds(1));
   EXPECT_FALSE(sim.state().rebalancePolicy) << "the mode cannot change while a rebalance is in progress";
   sim.apply(ControlRebalance{{}, ControlRebalance::Action::Cancel});
@@ -60,7 +52,7 @@ TEST(FirstPolicy, BelowItsLevelSafeIsAcknowledged) {
 }
 
 TEST(FirstPolicy, TheClustersSettingsCountAndNotTheLeadersOwn) {
-  ClusterSim sim({.rebalance = {.grace = milliseconds(500)}, .level = 1}, 3);
+  ClusterSim sim({.rebalance = {.grace = milliseconds(500)}}, 3);
   ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.grace = minutes(10)}, {kGrace}, {}}).applied());
   sim.join(4);
   sim.run(seconds(10));
@@ -75,7 +67,7 @@ TEST(FirstPolicy, TheClustersSettingsCountAndNotTheLeadersOwn) {
 }
 
 TEST(FirstPolicy, ARebalanceHasTheModeOfTheCluster) {
-  ClusterSim sim({.rebalance = {}, .level = 1});
+  ClusterSim sim({.rebalance = {}});
   sim.run(milliseconds(20));
   ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.handoff = HandoffMode::Safe}, {}, {}}).applied());
   sim.join(2);

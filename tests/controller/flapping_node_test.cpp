@@ -1,4 +1,4 @@
-// From feature level 3 on, the controller delays the copies of a node that it holds back.
+// The controller delays the copies of a node that it holds back.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -9,9 +9,7 @@ namespace clusterkit::test {
 namespace {
 
 TEST(FlappingNode, CopiesNothingUntilItHasStayedUp) {
-  ClusterSimOptions options;
-  options.level = 3;
-  ClusterSim sim(options, 3);
+  ClusterSim sim({}, 3);
   const auto ordersDuring = [&sim](Duration time) {
     sim.events.clear();
     sim.run(time);

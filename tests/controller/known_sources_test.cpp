@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 // Five nodes have a sink each, which has handled everything so far, and then handles only what a test says.
 class LaggingSinks : public testing::Test {
  protected:
-  explicit LaggingSinks(FeatureLevel level = kNewestLevel, std::uint32_t copies = 3)
-      : sim_({.replicationFactor = copies, .rebalance = {.grace = 1s}, .level = level}, 5) {
+  explicit LaggingSinks(std::uint32_t copies = 3)
+      : sim_({.replicationFactor = copies, .rebalance = {.grace = 1s}, .level = kNewestLevel}, 5) {
     for (std::uint64_t n = 1; n <= 7; ++n) sinks_[n].name = "audit";
     catchUp();
   }
@@ -54,19 +54,6 @@ class LaggingSinks : public testing::Test {
           << toString(order.partition) << " goes to " << order.copyToNode << " from "
           << order.copyFromNodes[0];
   }
-  void expectRepairToWaitForANewOwner() {
-    sim_.join(6);
-    run();
-    sim_.kill(2);
-    run(6s);
-    ASSERT_GT(sim_.copiesOf(2), 0U);
-    for (const PartitionId partition : sim_.map().ownedBy(MemberId(2)))
-      EXPECT_TRUE(sim_.map().owns(MemberId(6), partition));
-    for (const PartitionChange& order : orders())
-      EXPECT_THAT(order.copyFromNodes, testing::Not(testing::Contains("node-6")));
-    catchUp();
-    EXPECT_EQ(sim_.copiesOf(2), 0U);
-  }
   void leave(std::uint64_t n) {
     ASSERT_TRUE(sim_.apply(DrainNode{MemberId(n), true}).applied());
     run(2s);
@@ -92,7 +79,19 @@ TEST_F(LaggingSinks, RepairDoesNotWaitForTheOrdersOfTheFailover) {
   expectSourcesFrom(before);
 }
 
-TEST_F(LaggingSinks, RepairWaitsOnlyForASourceThatIsStillCopying) { expectRepairToWaitForANewOwner(); }
+TEST_F(LaggingSinks, RepairWaitsOnlyForASourceThatIsStillCopying) {
+  sim_.join(6);
+  run();
+  sim_.kill(2);
+  run(6s);
+  ASSERT_GT(sim_.copiesOf(2), 0U);
+  for (const PartitionId partition : sim_.map().ownedBy(MemberId(2)))
+    EXPECT_TRUE(sim_.map().owns(MemberId(6), partition));
+  for (const PartitionChange& order : orders())
+    EXPECT_THAT(order.copyFromNodes, testing::Not(testing::Contains("node-6")));
+  catchUp();
+  EXPECT_EQ(sim_.copiesOf(2), 0U);
+}
 
 TEST_F(LaggingSinks, WaitingMoveThatKeepsTheFailedOwnerIsNoRepair) {
   ASSERT_TRUE(sim_.apply(SetRebalancePolicy{{.grace = 1h}}).applied());
@@ -267,7 +266,7 @@ TEST_F(LaggingSinks, PermissionToStopNamesAFailedHookOfAnotherNode) {
 
 class LaggingSinksWithTwoCopies : public LaggingSinks {
  protected:
-  LaggingSinksWithTwoCopies() : LaggingSinks(kNewestLevel, 2) {}
+  LaggingSinksWithTwoCopies() : LaggingSinks(2) {}
 };
 
 TEST_F(LaggingSinksWithTwoCopies, LeavingNodeIsFirstIfOnlyItHasTheData) {
@@ -275,15 +274,6 @@ TEST_F(LaggingSinksWithTwoCopies, LeavingNodeIsFirstIfOnlyItHasTheData) {
   for (const std::uint64_t n : {3U, 4U, 5U}) leave(n);
   EXPECT_EQ(sim_.copiesOf(5), 0U);
   expectSourcesFrom(before);
-}
-
-class LaggingSinksBeforeTheUpgrade : public LaggingSinks {
- protected:
-  LaggingSinksBeforeTheUpgrade() : LaggingSinks(kSourceOrderLevel - 1) {}
-};
-
-TEST_F(LaggingSinksBeforeTheUpgrade, RepairWaitsOnlyForASourceThatIsStillCopying) {
-  expectRepairToWaitForANewOwner();
 }
 
 }  // namespace

@@ -10,17 +10,15 @@ namespace {
 using namespace std::chrono_literals;
 
 TEST(LargeMap, ImmediateMovesTakeFewLogEntries) {
-  const test::ClusterSim sim({.partitions = 2048, .rebalance = {}, .level = 3}, 3);
+  const test::ClusterSim sim({.partitions = 2048, .rebalance = {}}, 3);
   EXPECT_EQ(sim.copiesOf(3), 2048U);
   EXPECT_LE(sim.proposed<BeginMoves>(), 40U);
 }
 
 TEST(LargeMap, MoveBeginsBehindManyThatWaitForABusyNode) {
   constexpr std::uint32_t kCount = 2000;
-  test::ClusterSim sim({.partitions = kCount,
-                        .rebalance = {.delay = 1h, .grace = 1h, .handoff = HandoffMode::Safe},
-                        .level = 3},
-                       3);
+  test::ClusterSim sim(
+      {.partitions = kCount, .rebalance = {.delay = 1h, .grace = 1h, .handoff = HandoffMode::Safe}}, 3);
   StartRebalance start{sim.state().mapEpoch(), RebalanceTrigger::Manual, {}, HandoffMode::Safe, {}};
   for (std::uint32_t p = 0; p < kCount; ++p)
     start.moves.push_back({PartitionId(p), {MemberId(1), MemberId(p + 1 < kCount ? 2 : 3)}});
@@ -37,7 +35,7 @@ TEST(LargeMap, FailoverWaitsForItsPlanAndUsesItAlthoughTheMapHasChanged) {
     if (!plan) plan = computeFailover(input);
     return isReady ? plan : nullptr;
   };
-  test::ClusterSim sim({.rebalance = {.grace = 1h}, .level = 3, .failovers = failovers}, 4);
+  test::ClusterSim sim({.rebalance = {.grace = 1h}, .failovers = failovers}, 4);
   sim.kill(4);
   ASSERT_TRUE(sim.runUntil([&] { return plan != nullptr; }, 5s));
   EXPECT_TRUE(isLive(sim.node(4).status));
@@ -67,8 +65,7 @@ TEST(LargeMap, OwnershipFindsAPartitionToPromoteBeyondItsFirstBatch) {
 TEST(LargeMap, AChangeOfANodeWithoutPartitionsCostsTheSameInAnyMap) {
   const auto workFor = [](std::uint32_t partitions) {
     const RebalancePolicy policy{.delay = 1h, .grace = 1h, .handoff = HandoffMode::Safe};
-    StateBuilder builder(
-        test::ClusterSim({.partitions = partitions, .rebalance = policy, .level = 3}, 2).state());
+    StateBuilder builder(test::ClusterSim({.partitions = partitions, .rebalance = policy}, 2).state());
     WorkBudget budget;
     for (const CommandBody& body :
          {CommandBody(StartStore{MemberId(2), StoredData::Incomplete}),
@@ -104,7 +101,7 @@ TEST(LargeMap, PlanIsTrimmedToOneLogEntry) {
 // Without `even_after`, only an operator's request evens out primaries.
 TEST(LargeMap, NewLeaderContinuesAManualPlanThatDidNotFit) {
   constexpr std::uint32_t kCount = 4096;
-  test::ClusterSim sim({.partitions = kCount, .maxVoters = 1, .rebalance = {}, .level = 3}, 2);
+  test::ClusterSim sim({.partitions = kCount, .maxVoters = 1, .rebalance = {}}, 2);
   sim.kill(2);
   sim.run(3s);
   sim.restart(2);

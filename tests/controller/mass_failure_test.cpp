@@ -23,7 +23,7 @@ class Brake : public testing::Test {
   }
   bool holds() const { return sim_.controller.massFailure(sim_.nowPair()).has_value(); }
 
-  test::ClusterSim sim_{{.partitions = 36, .maxVoters = 1, .rebalance = {}, .level = 3}, 6};
+  test::ClusterSim sim_{{.partitions = 36, .maxVoters = 1, .rebalance = {}}, 6};
 };
 
 TEST_F(Brake, FailsOverAtOnceAndCopiesAfterTheLongerGrace) {
@@ -92,7 +92,7 @@ TEST_F(Brake, EndsWhenNewNodesReplaceTheFailedOnes) {
 
 TEST(MassFailure, IsNoneWhenTheReplacementsHaveJoinedShortlyBefore) {
   for (const Duration age : {1min, 60min}) {
-    test::ClusterSim sim({.maxVoters = 1, .rebalance = {}, .level = 3}, 4);
+    test::ClusterSim sim({.maxVoters = 1, .rebalance = {}}, 4);
     ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.massFailureGrace = 1h}, {kMassFailureGraceOption}}).applied());
     sim.now += age;
     for (const std::uint64_t n : {5U, 6U}) sim.join(n);
@@ -182,11 +182,9 @@ TEST_P(BrakeUnderChanges, ReplacesNoCopyBeforeTheGraceEnds) {
 }
 
 TEST(UpgradedCluster, HasNeitherStrictZonesNorTheBrake) {
-  test::ClusterSim sim({.rebalance = {.strictZones = true, .massFailureGrace = 1h}, .level = 2}, 2);
+  test::ClusterSim sim({.rebalance = {.strictZones = true, .massFailureGrace = 1h}}, 2);
   EXPECT_EQ(zonePriorityOf(sim.state()), ZonePriority::Balance);
   EXPECT_EQ(sim.state().rebalancePolicy->massFailureGrace, 0s);
-  for (const std::uint32_t option : {kStrictZonesOption, kMassFailureGraceOption})
-    EXPECT_FALSE(sim.apply(SetRebalancePolicy{{}, {option}}).applied());
 }
 
 }  // namespace

@@ -27,7 +27,6 @@ struct MixedCluster : test::ClusterSim {
   }
   static test::ClusterSimOptions optionsFor(bool quorumOutside) {
     test::ClusterSimOptions options;
-    options.level = kNonVoterLevel;
     options.quorumOutside = quorumOutside;
     return options;
   }

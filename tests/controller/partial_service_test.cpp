@@ -14,8 +14,8 @@ using testing::ElementsAre;
 
 // Three nodes own all of 24 partitions, and follow a service that none of them has yet.
 struct PartialServiceSim : test::ClusterSim {
-  explicit PartialServiceSim(HandoffMode handoff = HandoffMode::Immediate, FeatureLevel level = kNewestLevel)
-      : ClusterSim({.partitions = 24, .rebalance = {}, .level = level}, 3) {
+  explicit PartialServiceSim(HandoffMode handoff = HandoffMode::Immediate)
+      : ClusterSim({.partitions = 24, .rebalance = {}, .level = kNewestLevel}, 3) {
     SetRebalancePolicy follow{{.follow = "kv", .evenAfter = minutes(1)}};
     follow.policy.handoff = handoff;
     EXPECT_TRUE(apply(follow).applied());
@@ -77,21 +77,6 @@ TEST(PartialService, GivesEachInstanceOfARolloutItsShareAtOnce) {
     EXPECT_THAT(sim.primaries(), ElementsAre(8, 8, 8));
     sim.expectRest();
   }
-}
-
-TEST(PartialService, MovesNothingUntilTheUpgradeIsFinished) {
-  PartialServiceSim sim(HandoffMode::Immediate, kServicePreferenceLevel - 1);
-  sim.registerAt(1, CheckStatus::Passing);
-  for (const std::uint64_t n : {1U, 2U, 3U}) {
-    NodeSpec upgraded = sim.node(n).spec;
-    upgraded.version = versionWithLevel("0.8.0", kServicePreferenceLevel);
-    ASSERT_TRUE(sim.apply(UpdateNode{upgraded}).applied());
-  }
-  sim.run(minutes(2));
-  EXPECT_THAT(sim.primaries(), ElementsAre(8, 8, 8));
-  ASSERT_TRUE(sim.apply(RaiseLevel{kServicePreferenceLevel}).applied());
-  sim.run(seconds(1));
-  EXPECT_THAT(sim.primaries(), ElementsAre(24, 0, 0));
 }
 
 TEST(PartialService, FailsOverToTheOtherInstanceAndReturnsAfterEvenAfter) {

@@ -14,8 +14,9 @@ bool isDownIn(const ClusterSim& sim, std::uint64_t n) { return sim.node(n).statu
 
 // Many partitions are on their way to new nodes, and each report of a new owner changes the map.
 struct MovingSim : ClusterSim {
-  MovingSim(FeatureLevel level, std::uint32_t partitions, std::uint64_t nodes, std::uint64_t later)
-      : ClusterSim({.partitions = partitions, .rebalance = {.maxMoves = 1000}, .level = level}, nodes) {
+  MovingSim(std::uint32_t partitions, std::uint64_t nodes, std::uint64_t later)
+      : ClusterSim({.partitions = partitions, .rebalance = {.maxMoves = 1000}, .level = kNewestLevel},
+                   nodes) {
     EXPECT_TRUE(
         apply(SetRebalancePolicy{{.maxMoves = 1000, .handoff = HandoffMode::Acknowledged}}).applied());
     for (std::uint64_t n = nodes + 1; n <= later; ++n) join(n);
@@ -36,23 +37,13 @@ struct MovingSim : ClusterSim {
 };
 
 TEST(QuickDown, WhileMostOf1024PartitionsMoveAmong100Nodes) {
-  MovingSim sim(kNewestLevel, 1024, 50, 100);
+  MovingSim sim(1024, 50, 100);
   ASSERT_GT(sim.state().handoffs.size(), 800u);
   sim.kill(7);
   const auto took = sim.timeUntil([&] { return isDownIn(sim, 7); });
   ASSERT_TRUE(took);
   EXPECT_LE(*took, seconds(2));
   EXPECT_EQ(sim.primariesOf(7), 0u) << "promoted in the same step";
-}
-
-TEST(QuickDown, BelowLevel2TheMapRefusesItOnlyOnce) {
-  MovingSim sim(1, 512, 4, 8);
-  sim.kill(2);
-  const auto took = sim.timeUntil([&] { return isDownIn(sim, 2); });
-  ASSERT_TRUE(took);
-  EXPECT_LE(*took, milliseconds(2200));
-  sim.run(milliseconds(500));
-  EXPECT_EQ(sim.primariesOf(2), 0u);
 }
 
 TEST(QuickDown, SeveralDeadNodesDoNotWaitForEachOther) {

@@ -128,19 +128,20 @@ TEST(WriteFailures, AreFoundByLagOrByADiskUnlessAllDisksAreSlow) {
 }
 
 TEST(ReplacedNodes, MakeHealthCriticalOnlyBelowLevelFour) {
-  for (const FeatureLevel level : {3U, 4U}) {
-    ClusterSim sim({.maxVoters = 1, .rebalance = {.grace = 1s}, .level = level}, 6);
-    for (const std::uint64_t n : {4U, 5U, 6U}) {
-      sim.kill(n);
-      sim.run(5s);
-    }
-    EXPECT_EQ(sim.state().health.status, level == 4 ? HealthStatus::Degraded : HealthStatus::Critical);
-    EXPECT_EQ(sim.state().health, computeHealth(sim.state()));
+  ClusterSim sim({.maxVoters = 1, .rebalance = {.grace = 1s}}, 6);
+  for (const std::uint64_t n : {4U, 5U, 6U}) {
+    sim.kill(n);
+    sim.run(5s);
   }
+  EXPECT_EQ(sim.state().health.status, HealthStatus::Degraded);
+  EXPECT_EQ(sim.state().health, computeHealth(sim.state()));
+  ClusterState replayed = sim.state();
+  replayed.level = kReplacedNodesLevel - 1;
+  EXPECT_EQ(computeHealth(replayed).status, HealthStatus::Critical);
 }
 
 TEST(ReplacedNodes, AreRemovedOnceTheyHaveNeitherCopiesNorAVote) {
-  ClusterSim sim({.rebalance = {}, .level = 4}, 4);
+  ClusterSim sim({.rebalance = {}}, 4);
   ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.removeAfter = 1s}, {kRemoveAfterOption}}).applied());
   sim.kill(2);
   sim.run(8s);
@@ -156,7 +157,7 @@ TEST(ReplacedNodes, AreRemovedOnceTheyHaveNeitherCopiesNorAVote) {
 }
 
 TEST(ReplacedNodes, AreRemovedByANewLeaderAfterAnHourUnlessAPartitionWaits) {
-  ClusterSim sim({.rebalance = {}, .level = 4}, 4);
+  ClusterSim sim({.rebalance = {}}, 4);
   ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.removeAfter = 72h}, {kRemoveAfterOption}}).applied());
   sim.kill(4);
   sim.run(15s);

@@ -11,7 +11,6 @@ namespace {
 // Returns the first voters of the nodes 1 to `nodes`, of which `hosts` have node.voter = false. Node 1 leads.
 std::set<std::uint64_t> firstVotersOf(std::uint64_t nodes, const std::set<std::uint64_t>& hosts) {
   test::ClusterSimOptions options;
-  options.level = kNonVoterLevel;
   options.quorumOutside = true;
   test::ClusterSim cluster(options, nodes);
   Membership membership;

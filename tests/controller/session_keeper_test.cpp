@@ -13,7 +13,9 @@ using Ids = std::vector<std::string>;
 class SessionTime : public StateFixture {
  protected:
   void SetUp() override {
-    ASSERT_TRUE(run(CreateCluster{clusterFacts(), upgraded(1), 1}).applied());
+    NodeSpec first = nodeSpec(1);
+    first.version = versionWithLevel("0.9.0", kNewestLevel);
+    ASSERT_TRUE(run(CreateCluster{clusterFacts(), first, kNewestLevel}).applied());
     leader_.onBecomeLeader(state(), clock_);
   }
 

@@ -59,7 +59,7 @@ class SinkPacing : public testing::Test {
     EXPECT_EQ(pacer_.pace().maxMoves, 0U);
   }
 
-  test::ClusterSim sim_{{.partitions = 400, .rebalance = {.grace = 1h}, .level = 3}, 3};
+  test::ClusterSim sim_{{.partitions = 400, .rebalance = {.grace = 1h}}, 3};
   SinkPacer pacer_;
   SinkProgress sink_{"copy", {}};
   bool paused_ = false;

@@ -25,7 +25,7 @@ std::size_t headless(const ClusterSim& sim) {
 
 // A node has joined as the fifth and has some of its share.
 struct Midway : ClusterSim {
-  explicit Midway(FeatureLevel level = 0) : ClusterSim(options(level), 4) {
+  explicit Midway(FeatureLevel level = kOldestLiveLevel) : ClusterSim(options(level), 4) {
     run(std::chrono::minutes(5));
     join(5);
     EXPECT_TRUE(runUntil([&] { return copiesOf(5) > 3; }, seconds(5)));

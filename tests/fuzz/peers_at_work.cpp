@@ -24,6 +24,7 @@ NodeSpec specOfSecond() {
   spec.id = "node-2";
   spec.member = MemberId(2);
   spec.boot = 1;
+  spec.version = versionWithLevel("0.8.0", kOldestLiveLevel);
   spec.httpAddress = "10.0.0.2:8080";
   spec.transportAddress = "10.0.0.2:9080";
   return spec;

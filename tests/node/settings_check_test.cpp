@@ -29,10 +29,6 @@ class SettingsCheckStory : public testing::Test {
   void SetUp() override {
     cluster_.start(1);
     cluster_.found();
-    NodeSpec upgraded = node().coordinator.current().findNode(MemberId(1))->spec;
-    upgraded.version = versionWithLevel("0.2.0", 1);
-    commit(UpdateNode{upgraded});
-    commit(RaiseLevel{1});
     node().consensus.object->script.answersBarriers = false;
   }
   test::ScriptedNode& node() { return cluster_.node(1); }

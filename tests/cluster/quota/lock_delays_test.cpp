@@ -16,7 +16,6 @@ class ManyLockDelays : public testing::Test {
  protected:
   void SetUp() override {
     cluster_.found();
-    cluster_.finishUpgrade();
     leader_.emplace(node_.loop, node_.log, node_.coordinator, keeper_);
   }
   const ClusterState& state() const { return node_.coordinator.current(); }

@@ -80,25 +80,13 @@ void ScriptedCluster::found() {
   first.id = "node-1";
   first.member = MemberId(1);
   first.boot = 1;
+  first.version = versionWithLevel("0.8.0", kOldestLiveLevel);
   first.httpAddress = "10.0.0.1:8080";
   first.transportAddress = "10.0.0.1:9080";
   lead(1, 1);
-  const Fate founded = propose(1, CreateCluster{facts, first});
+  const Fate founded = propose(1, CreateCluster{facts, first, kOldestLiveLevel});
   ASSERT_TRUE(runUntil([&] { return founded->has_value(); }));
   ASSERT_TRUE((*founded)->outcome.applied()) << (*founded)->outcome.message;
-}
-
-void ScriptedCluster::finishUpgrade() {
-  std::vector<NodeSpec> nodes;
-  for (const auto& entry : node(1).coordinator.current().nodes) nodes.push_back(entry.value->spec);
-  for (NodeSpec& spec : nodes) {
-    spec.version = versionWithLevel("0.2.0", 1);
-    propose(1, UpdateNode{std::move(spec)});
-  }
-  runFor(std::chrono::milliseconds(100));
-  const Fate raised = propose(1, RaiseLevel{1});
-  ASSERT_TRUE(runUntil([&] { return raised->has_value(); }));
-  ASSERT_TRUE((*raised)->outcome.applied()) << (*raised)->outcome.message;
 }
 
 ScriptedCluster::Fate ScriptedCluster::propose(std::uint64_t member, CommandBody body,

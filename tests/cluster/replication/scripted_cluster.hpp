@@ -43,10 +43,8 @@ class ScriptedCluster {
   // From now on `leader` leads in this term, and all nodes know it.
   void lead(std::uint64_t leader, std::uint64_t term);
   void lead(std::uint64_t leader, std::uint64_t term, std::uint64_t heardBy);  // only this one hears of it
-  // The cluster exists: node 1 has founded it.
+  // Node 1 bootstraps the cluster at kOldestLiveLevel.
   void found();
-  // All nodes know feature level 1, and the cluster has it.
-  void finishUpgrade();
 
   std::optional<EngineReport> engine;  // of the nodes that are started from now on
   std::string by;                      // who asks for what is proposed

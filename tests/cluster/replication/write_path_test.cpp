@@ -14,8 +14,6 @@ TEST_F(Writes, AFollowersWriteKeepsTheNameOfWhoAskedForIt) {
     EXPECT_EQ(fateOf(cluster_.propose(2, put(by))), Fate::Applied);
     return std::get<Command>(decodeCommand(cluster_.log().back())).by;
   };
-  EXPECT_EQ(namedBy("token deploy"), "") << "an older node would stop at it";
-  cluster_.finishUpgrade();
   EXPECT_EQ(namedBy("token deploy"), "token deploy");
   const std::string euros = "\u20ac\u20ac\u20ac";
   EXPECT_EQ(namedBy(std::string(250, 'x') + euros), std::string(250, 'x') + "\u20ac\u20ac") << "256 bytes";

@@ -23,6 +23,7 @@ NodeSpec specOf(std::uint64_t number, std::uint64_t member) {
   spec.id = "node-" + std::to_string(number);
   spec.member = MemberId(member);
   spec.boot = 1;
+  spec.version = versionWithLevel("0.8.0", kOldestLiveLevel);
   spec.httpAddress = "10.0.0." + std::to_string(member) + ":8080";
   spec.transportAddress = "10.0.0." + std::to_string(member) + ":9080";
   return spec;
@@ -205,7 +206,6 @@ TEST_F(Duties, ARepeatedRemovalGetsTheFirstAnswerAndTakesNobodyElse) {
 }
 
 TEST_F(Duties, WhatTheLeaderDoesOnRequestNamesWhoAsked) {
-  cluster_.finishUpgrade();
   const auto lastBy = [&](std::string_view type) {
     for (EventSeq seq = state().events.newest(); state().events.contains(seq); seq = EventSeq(seq.value - 1))
       if (const auto event = findEvent(state(), seq); eventType(event->body) == type) return event->by;
@@ -231,9 +231,9 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
     return handle(AnnounceDuty{encodeCommand({{MemberId(member), 0, 1}, {}, {}, RejoinNode{spec, {}}})});
   };
   for (const std::uint64_t member : {1, 2})
-    EXPECT_NE(indexOf(announce(member, versionWithLevel("0.4.0", kNewestLevel))), 0U) << reason_;
+    EXPECT_NE(indexOf(announce(member, versionWithLevel("0.9.0", kNewestLevel))), 0U) << reason_;
   cluster_.commits = false;
-  const Answer goesBack = announce(2, "0.1.0");
+  const Answer goesBack = announce(2, versionWithLevel("0.8.0", kOldestLiveLevel));
   cluster_.runFor(10ms);
   EXPECT_EQ(indexOf(handle(FinishUpgradeDuty())), 0U);
   EXPECT_EQ(reason_, "another node is joining");
@@ -241,11 +241,11 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
   cluster_.commitAll();
   EXPECT_NE(indexOf(goesBack), 0U);
   EXPECT_EQ(indexOf(handle(FinishUpgradeDuty())), 0U);
-  EXPECT_EQ(reason_, "the upgrade cannot be finished: upgrade or remove node-2 (0.1.0)");
-  EXPECT_NE(indexOf(announce(2, versionWithLevel("0.4.0", kNewestLevel))), 0U);
+  EXPECT_EQ(reason_, "the upgrade cannot be finished: upgrade or remove node-2 (0.8.0+level.7)");
+  EXPECT_NE(indexOf(announce(2, versionWithLevel("0.9.0", kNewestLevel))), 0U);
   EXPECT_NE(indexOf(handle(FinishUpgradeDuty{"token deploy"})), 0U);
   EXPECT_EQ(state().level, kNewestLevel);
-  EXPECT_EQ(findEvent(state(), state().events.newest())->by, "token deploy") << "no older node is left";
+  EXPECT_EQ(findEvent(state(), state().events.newest())->by, "token deploy");
 }
 
 TEST_F(Duties, AnAnnouncementCannotGiveAMemberTheNameOfAnotherCertificate) {
