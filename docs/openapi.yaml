@@ -382,7 +382,6 @@ paths:
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/OwnerHistory'}}}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the history begins at feature level 2.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/explain:
@@ -554,7 +553,6 @@ paths:
                   index: {$ref: '#/components/schemas/LogIndex'}
                   accepted: {$ref: '#/components/schemas/Count'}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: send single reports below feature level 3.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/map:
@@ -735,7 +733,7 @@ paths:
       summary: Tells whether the cluster can spare the node now
       description: >-
         The other voters must be a quorum that can write, and every partition must keep a live, in-sync owner. The verdict reserves nothing.
-        Without a leader it is a refusal, which may take 10 s. A leader of version 0.4.0 or earlier causes a 501.
+        Without a leader it is a refusal, which may take 10 s.
       parameters:
         - {name: wait, in: query, description: 'How long to wait until the node can stop, up to 5m', schema: {$ref: '#/components/schemas/Duration'}}
       responses:
@@ -897,7 +895,7 @@ paths:
                   type: boolean
                   description: >-
                     The store is being closed. It hands its primaries over, but stays in sync until a primary reports it or its heartbeats time out.
-                    This needs feature level 7, and gets 409 while another store is `failing` on a node that is up.
+                    This gets 409 while another store is `failing` on a node that is up.
       responses:
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -1284,7 +1282,6 @@ paths:
         - $ref: '#/components/parameters/KnownIndex'
       responses:
         '200': {$ref: '#/components/responses/Done'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -1365,7 +1362,7 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ChangedGroup'}}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it is being deleted; `quota_exceeded`; `upgrade_needed`.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it is being deleted; `quota_exceeded`.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
@@ -1438,7 +1435,6 @@ paths:
       responses: &groupControl
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/groups/{group}/partitions/{partition}/pin:
@@ -1491,7 +1487,7 @@ paths:
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/WorkerGrants'}}}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`worker_runs`, `partitions_differ`, `group_in_use`, `quota_exceeded`, `upgrade_needed`'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`worker_runs`, `partitions_differ`, `group_in_use`, `quota_exceeded`'}
         '410': {$ref: '#/components/responses/WorkerEnded'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1897,7 +1893,6 @@ paths:
                 properties:
                   services: {type: array, items: {$ref: '#/components/schemas/ServiceSummary'}}
                   instances: {type: array, description: Only with `node`, items: {$ref: '#/components/schemas/ServiceInstance'}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/services/{name}:
@@ -1931,7 +1926,6 @@ paths:
                   changed_at: {$ref: '#/components/schemas/LogIndex', description: Nothing in this response has changed since}
                   cursor: {type: string, description: The next request's `since`}
                   instances: {type: array, items: {$ref: '#/components/schemas/ServiceInstance'}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/services/{name}/{id}:
@@ -2003,7 +1997,7 @@ paths:
       tags: [services]
       operationId: passCheck
       summary: The service reports that it is healthy
-      description: For a check with a `ttl`. From feature level 4, any node forwards it to a cluster-wide instance.
+      description: For a check with a `ttl`. Any node forwards it to a cluster-wide instance.
       parameters: &report
         - *serviceNode
         - $ref: '#/components/parameters/InstanceRun'
@@ -2024,7 +2018,6 @@ paths:
                 required: [check, status]
                 properties: {check: {type: string}, status: {$ref: '#/components/schemas/CheckStatus'}}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/services/{name}/{id}/warn:
@@ -2075,7 +2068,6 @@ paths:
                   followed: {type: boolean, description: Whether partitions follow this service}
                   index: {type: integer, format: int64}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
@@ -2089,7 +2081,7 @@ paths:
       tags: [services]
       operationId: announceServiceStart
       summary: Announce that an instance is about to start
-      description: Call it after the old process has exited, and start the new one after the response. Its checks are critical until they pass again. Needs feature level 4, and level 7 with `next_marker`.
+      description: Call it after the old process has exited, and start the new one after the response. Its checks are critical until they pass again.
       parameters:
         - {name: complete, in: query, description: The server still has every write that it acknowledged, schema: {type: boolean, default: false}}
         - name: marker
@@ -2125,7 +2117,6 @@ paths:
                     enum: [no_marker, other_marker, no_record]
                     description: Why a start with `next_marker` is incomplete. A token is recorded, but the request has no `marker` or another one; or none is recorded
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the feature level is too low.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/prometheus-targets:
@@ -2156,7 +2147,6 @@ paths:
                   properties:
                     targets: {type: array, items: {type: string}}
                     labels: {type: object, additionalProperties: {type: string}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -2254,7 +2244,7 @@ paths:
       summary: The cluster's settings of rebalancing
       responses:
         '200': {$ref: '#/components/responses/Settings'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the cluster is not at feature level 1.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`rebalance_running`: the settings of a migrated cluster are not committed yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     patch:
@@ -2272,7 +2262,7 @@ paths:
         '200': {$ref: '#/components/responses/Settings'}
         '409':
           $ref: '#/components/responses/Conflict'
-          description: '`version_conflict`, `upgrade_needed`, or `rebalance_running`: `handoff` cannot change now.'
+          description: '`version_conflict`, or `rebalance_running`: `handoff` cannot change now.'
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -2297,7 +2287,7 @@ paths:
         '200': {$ref: '#/components/responses/ClusterSettings'}
         '409':
           $ref: '#/components/responses/Conflict'
-          description: '`version_conflict`, or `upgrade_needed`: the cluster is not at feature level 1.'
+          description: '`version_conflict`'
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -2320,7 +2310,7 @@ paths:
         '200': {$ref: '#/components/responses/Access'}
         '409':
           $ref: '#/components/responses/Conflict'
-          description: '`no_administrator`: no token has the permission `admin=write`. `upgrade_needed`: the cluster is not at feature level 1.'
+          description: '`no_administrator`: no token has the permission `admin=write`.'
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/access/open:
@@ -2331,7 +2321,6 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
         '200': {$ref: '#/components/responses/Access'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the cluster is not at feature level 1.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/access/self:
@@ -3065,7 +3054,6 @@ components:
                           - forbidden
                           - method_not_allowed  # 405
                           - request_timeout  # 408
-                          - length_required  # 411, only from nodes before 0.3.0
                           - too_large  # 413
                           - value_too_large  # 413
                           - target_too_long  # 414
@@ -3377,7 +3365,7 @@ components:
         zone: {type: string}
         weight: {$ref: '#/components/schemas/Count'}
         role: {enum: [leader, voter, learner, follower], description: '`follower` where nodes do not vote'}
-        voter: {type: boolean, description: 'Present, and false, if the node has `node.voter = false` and the cluster is at feature level 7. `role` says whether it still votes.'}
+        voter: {type: boolean, description: 'Present, and false, if the node has `node.voter = false`. `role` says whether it still votes.'}
         incarnation: {type: integer, format: int64, description: Rises with every life of the node}
         last_seen_at: {$ref: '#/components/schemas/Time', description: 'Of a live node, its last change of status'}
         application: {enum: [passing, maintenance, failed], description: 'The followed service, if the node has ever had it'}
@@ -3449,7 +3437,7 @@ components:
             name: {type: string, description: Default is `id`}
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
-            voter: {type: boolean, default: true, description: 'With false, the node gets no vote from feature level 7 on'}
+            voter: {type: boolean, default: true, description: 'With false, the node gets no vote'}
             version: {type: string, description: 'Version and feature level: `0.8.0+level.8`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
@@ -3460,7 +3448,6 @@ components:
         cluster_id: {$ref: '#/components/schemas/Hex64', description: 'This field and those below: what the node expects of the cluster'}
         cluster_name: {type: string}
         partition_count: {$ref: '#/components/schemas/Count'}
-        replication_factor: {$ref: '#/components/schemas/Count'}
         protocol: {$ref: '#/components/schemas/Count'}
         previous_boot: {$ref: '#/components/schemas/Hex64'}
         transport: {type: string, description: Id of the node's transport plugin}
@@ -3542,7 +3529,7 @@ components:
         meta: {type: object, additionalProperties: {type: string}}
         weights: {$ref: '#/components/schemas/ServiceWeights'}
         enable_tag_override: {type: boolean, default: false}
-        cluster_wide: {type: boolean, default: false, description: Replaces this id on all nodes. Needs `address` and feature level 4.}
+        cluster_wide: {type: boolean, default: false, description: Replaces this id on all nodes. Needs `address`.}
         checks: {type: array, maxItems: 32, items: {$ref: '#/components/schemas/NewCheck'}}
     NewCheck:
       type: object
@@ -3736,7 +3723,7 @@ components:
                 partition_count: {$ref: '#/components/schemas/Count'}
                 replication_factor: {$ref: '#/components/schemas/Count'}
         hash_config: {$ref: '#/components/schemas/HashConfig'}
-        stores: {$ref: '#/components/schemas/Stores', description: 'Only with `handoff = safe`, from feature level 2 on'}
+        stores: {$ref: '#/components/schemas/Stores', description: 'Only with `handoff = safe`'}
     MapCursor:
       type: object
       required: [cursor, full]
@@ -4082,7 +4069,7 @@ components:
         released: {type: array, items: {$ref: '#/components/schemas/WorkerGrant'}, description: Grants whose work has ended}
         failed:
           type: array
-          description: The cluster records each failure, and orders the release. Needs feature level 3.
+          description: The cluster records each failure, and orders the release.
           items:
             type: object
             required: [partition, epoch]
@@ -4090,8 +4077,8 @@ components:
               partition: {type: string}
               epoch: {$ref: '#/components/schemas/LogIndex'}
               reason: {type: string, description: Cut to 200 bytes}
-        max_partitions: {type: integer, minimum: 0, maximum: 16384, description: 'Fixed for the run; 0 is no limit. Needs feature level 3.'}
-        create: {type: boolean, default: true, description: 'With false, `partitions` creates no group. Needs feature level 3.'}
+        max_partitions: {type: integer, minimum: 0, maximum: 16384, description: 'Fixed for the run; 0 is no limit.'}
+        create: {type: boolean, default: true, description: 'With false, `partitions` creates no group.'}
         partitions: {type: integer, minimum: 1, maximum: 16384, description: 'The count that the worker uses. Creates a missing group, and confirms a split.'}
         ttl: {$ref: '#/components/schemas/Duration', description: '1s to `max_ttl`, default 10s; the same for the whole run'}
         weight: {type: integer, minimum: 1, default: 1}
@@ -4233,9 +4220,9 @@ components:
           type: string
           maxLength: 1024
         even_after: {$ref: '#/components/schemas/Duration', description: 'How long a node is up and in sync before it gets primaries back; 0s (never) to 24h'}
-        strict_zones: {type: boolean, description: 'Each partition has copies in at least two zones, even at the cost of balance; from feature level 3'}
-        mass_failure_grace: {$ref: '#/components/schemas/Duration', description: 'How long copying waits after a mass failure; 0s (off) to 168h; from feature level 3'}
-        remove_after: {$ref: '#/components/schemas/Duration', description: 'How long a node without copies or a vote may be gone before it is removed; 0s (never) to 8760h; from feature level 4'}
+        strict_zones: {type: boolean, description: 'Each partition has copies in at least two zones, even at the cost of balance'}
+        mass_failure_grace: {$ref: '#/components/schemas/Duration', description: 'How long copying waits after a mass failure; 0s (off) to 168h'}
+        remove_after: {$ref: '#/components/schemas/Duration', description: 'How long a node without copies or a vote may be gone before it is removed; 0s (never) to 8760h'}
     RebalanceSettings:
       allOf:
         - $ref: '#/components/schemas/RebalanceSettingsChange'
@@ -4249,7 +4236,7 @@ components:
         replication_factor: {type: integer, minimum: 1, maximum: 16}
         max_voters: {type: integer, minimum: 1, maximum: 15, description: 'An odd number. Where nodes do not vote it is absent, and cannot be set.'}
         value_quota: {type: string, description: 'A size with a unit: `64MiB`'}
-        service_quota: {type: string, description: 'A size with a unit. It can be set from feature level 2 on.'}
+        service_quota: {type: string, description: 'A size with a unit.'}
         idempotency_retain: {type: integer, minimum: 100, maximum: 1000000}
         events.retain: {type: integer, minimum: 100, maximum: 1000000}
     ClusterSettings:
@@ -4852,7 +4839,7 @@ components:
             node: {$ref: '#/components/schemas/NodeId'}
             previous_node:
               $ref: '#/components/schemas/NodeId'
-              description: Only with `updated`, when a cluster-wide instance has moved away from this node. From feature level 7.
+              description: Only with `updated`, when a cluster-wide instance has moved away from this node.
             change: {enum: [registered, updated, deregistered, passing, warning, failing]}
             passing: {type: boolean}
             address: {type: string}

@@ -14,16 +14,12 @@ std::string checked(const http::ClientAnswer& response) {
   if (response.status / 100 == 2) return response.body;
   const auto refusal = http::parseErrorResponse(response);
   if (!refusal) throw RequestRefused("status " + std::to_string(response.status) + ": " + response.body);
-  const char* hint =
-      response.status == 401 ? "; pass a token with --token-file, or run clusterkit login" : "";
+  const char* hint = "";
+  if (response.status == 401) hint = "; pass a token with --token-file, or run clusterkit login";
+  if (http::errorKindOf(response) == http::ErrorKind::UnknownPath)
+    hint = "; if the node is older than this CLI, upgrade it";
   const char* outcome = refusal->outcome == "unknown" ? ", outcome unknown" : "";
   throw RequestRefused(refusal->message + " (" + refusal->code + outcome + ")" + hint);
-}
-
-std::string checked(const http::ClientAnswer& response, const std::string& feature) {
-  if (response.status != 404) return checked(response);
-  throw RequestRefused("this node runs a version without " + feature +
-                       ": upgrade it, or connect to another node");
 }
 
 JsonBody answerIn(const std::string& body, JsonBody::Names names) {

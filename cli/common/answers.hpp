@@ -13,8 +13,6 @@ namespace clusterkit::cli {
 
 // Returns the body of a 2xx response. For any other status, throws RequestRefused with the API's message.
 std::string checked(const http::ClientAnswer& response);
-// Works like checked() above, but takes a 404 to mean that the node's version lacks `feature`.
-std::string checked(const http::ClientAnswer& response, const std::string& feature);
 
 // Parses a response's body as a JSON object.
 JsonBody answerIn(const std::string& body, JsonBody::Names names = JsonBody::Names::Exact);

@@ -7,7 +7,7 @@
 #include "base/json_text.hpp"
 #include "base/reported_state.hpp"
 #include "base/text.hpp"
-#include "cli/groups/group_responses.hpp"
+#include "cli/common/answers.hpp"
 #include "cli/groups/group_screen.hpp"
 #include "cli/groups/task_names.hpp"
 #include "cluster/groups/group.hpp"
@@ -16,9 +16,11 @@
 namespace clusterkit::cli {
 namespace {
 
+std::string groupTarget(const std::string& group) { return "/v1/groups/" + http::percentEncode(group); }
+
 // With --json, prints the response. Otherwise prints the line that `forPeople` makes of it.
 void printGroupResponse(const Session& session, const http::ClientAnswer& response, const auto& forPeople) {
-  if (const auto answer = shown(session, groupResponse(response))) session.out.line(forPeople(*answer));
+  if (const auto answer = shown(session, checked(response))) session.out.line(forPeople(*answer));
 }
 
 void printGroupConfirmation(const Session& session, const http::ClientAnswer& response,
@@ -31,7 +33,7 @@ http::ClientAnswer putJson(const Session& session, const std::string& target, Js
 }
 
 JsonBody mapOf(const Session& session, const std::string& group) {
-  return answerIn(groupResponse(session.client.get(groupTarget(group))));
+  return answerIn(checked(session.client.get(groupTarget(group))));
 }
 
 void writeTasks(JsonText& json, const char* field, const TaskNames& tasks) {
@@ -94,7 +96,7 @@ void changeTasks(const Session& session, const std::string& group, const char* f
 std::string changeOfTasks(const Session& session, const std::string& group, const TaskNames& wanted) {
   std::size_t kept = 0, removed = 0;
   if (const auto map = session.client.get(groupTarget(group)); map.status != 404) {
-    for (const JsonBody& task : listIn(answerIn(groupResponse(map)), "partitions"))
+    for (const JsonBody& task : listIn(answerIn(checked(map)), "partitions"))
       if (task.flag("removed") != true) ++(wanted.contains(cell(task, "partition")) ? kept : removed);
   }
   return "tasks: " + std::to_string(removed) + " removed, " + std::to_string(wanted.size() - kept) +
@@ -143,15 +145,14 @@ const Arguments& withNames(const Arguments& arguments) {
 
 void listGroups(const Session& session, const Arguments& arguments) {
   const std::string target = "/v1/groups?prefix=" + http::percentEncode(arguments.word(0, ""));
-  groupResponse(session.client.get(target + "&limit=1&consistency=local"));  // The node may be too old.
   if (const auto all = shownPages(session, target + "&limit=1000", "groups"))
     session.out.table(tableOf(*all, groupColumns()), "no groups");
 }
 
 void showGroup(const Session& session, const Arguments& arguments) {
   const std::string target = groupTarget(withNames(arguments).word(0));
-  const std::string map = groupResponse(session.client.get(target));
-  const std::string loads = groupResponse(session.client.get(target + "/load"));
+  const std::string map = checked(session.client.get(target));
+  const std::string loads = checked(session.client.get(target + "/load"));
   if (session.output == Output::Json)
     session.out.json(map.substr(0, map.rfind('}')) + ",\"load\":" + loads + "}");
   else
@@ -178,7 +179,7 @@ void setGroup(const Session& session, const Arguments& arguments) {
     if (session.output == Output::Table) change = changeOfTasks(session, arguments.word(0), all);
   }
   const std::string target = groupTarget(arguments.word(0)) + (force ? "?force=true" : "");
-  const auto group = shown(session, groupResponse(putJson(session, target, json)));
+  const auto group = shown(session, checked(putJson(session, target, json)));
   if (!group) return;
   for (const std::string& warning : group->texts("warnings"))
     standardError().line("clusterkit: warning: " + warning);

@@ -4,7 +4,6 @@
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
 #include "cluster/model/access.hpp"
-#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -21,14 +20,8 @@ std::string rulesOf(const JsonBody& token) {
   return all;
 }
 
-// A 404 may mean that the route is missing, or that the token is.
-std::string answered(const http::ClientAnswer& response) {
-  const bool noPath = http::errorKindOf(response) == http::ErrorKind::UnknownPath;
-  return noPath ? checked(response, "tokens") : checked(response);
-}
-
 void printAccess(const Session& session, const http::ClientAnswer& response) {
-  const auto access = shown(session, answered(response));
+  const auto access = shown(session, checked(response));
   if (!access) return;
   const char* always = session.forPeople() ? "never" : "for ever";
   Table table({"ACCESS", "TOKENS", session.forPeople() ? "ADMINISTRATION ENDS" : "ADMINISTERED UNTIL"});
@@ -78,7 +71,7 @@ void newToken(const Session& session, const Arguments& arguments) {
   const std::string target = tokenTarget(name) + (arguments.has("--replace") ? "?replace=true" : "");
   const auto response =
       session.client.put(target, tokenBody(arguments), {{"Content-Type", std::string(http::kJson)}});
-  const auto made = shown(session, answered(response));
+  const auto made = shown(session, checked(response));
   if (!made) return;
   standardError().line(name + " may " + rulesOf(*made) + ", until " +
                        endOf(*made, "expires_at", "it is revoked").text);
@@ -88,7 +81,7 @@ void newToken(const Session& session, const Arguments& arguments) {
 }
 
 void listTokens(const Session& session, const Arguments&) {
-  const auto response = shown(session, answered(session.client.get("/v1/tokens")));
+  const auto response = shown(session, checked(session.client.get("/v1/tokens")));
   if (!response) return;
   Table table({"TOKEN", "RULES", "ENDS", "MADE BY"});
   for (const JsonBody& token : listIn(*response, "tokens")) {
@@ -100,7 +93,7 @@ void listTokens(const Session& session, const Arguments&) {
 }
 
 void revokeToken(const Session& session, const Arguments& arguments) {
-  printDone(session, answered(session.client.del(tokenTarget(arguments.word(0)))),
+  printDone(session, checked(session.client.del(tokenTarget(arguments.word(0)))),
             "token " + arguments.word(0) + " is revoked");
 }
 

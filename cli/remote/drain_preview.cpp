@@ -20,24 +20,7 @@ struct LostInstance {
   bool lastPassing = false;  // It is passing, and its service has no passing instance after the drain.
 };
 
-// Returns the instances on a node. `all` is the list of all services.
-std::vector<JsonBody> instancesOnNode(const Session& session, const std::string& node, const JsonBody& all) {
-  const std::string query = "?node=" + http::percentEncode(node);
-  const http::ClientAnswer response = session.client.get("/v1/services" + query);
-  if (response.status != 400)
-    if (const JsonBody listed = answerIn(checked(response)); listed.has("instances"))
-      return listed.objects("instances");
-  // An older node selects by node only within one service.
-  std::vector<JsonBody> instances;
-  for (const JsonBody& service : listIn(all, "services")) {
-    const std::string target = "/v1/services/" + http::percentEncode(cell(service, "service")) + query;
-    for (const JsonBody& one : listIn(answerIn(checked(session.client.get(target))), "instances"))
-      instances.push_back(one);
-  }
-  return instances;
-}
-
-// Returns a field of a resource that an older node may lack, or that the token may not read.
+// Returns a field of a resource that the token may not read.
 std::optional<std::string> optionalField(const Session& session, const std::string& target,
                                          const char* name) {
   const http::ClientAnswer response = session.client.get(target);
@@ -47,9 +30,7 @@ std::optional<std::string> optionalField(const Session& session, const std::stri
 // Removes the cluster-wide instances that another node takes over.
 void dropMovingInstances(const Session& session, const std::string& id, std::vector<JsonBody>& instances) {
   const auto isClusterWide = [](const JsonBody& instance) { return instance.flag("cluster_wide") == true; };
-  // Instances can be cluster-wide from feature level 4 on, but move only from level 5 on.
-  if (std::ranges::none_of(instances, isClusterWide) || optionalField(session, "/v1/upgrade", "level") == "4")
-    return;
+  if (std::ranges::none_of(instances, isClusterWide)) return;
   ClusterState state;
   RebalancePolicy policy;
   policy.follow = optionalField(session, "/v1/rebalance/settings", "follow").value_or("");
@@ -73,8 +54,9 @@ void dropMovingInstances(const Session& session, const std::string& id, std::vec
 // Throws RequestRefused if the node does not list its services.
 std::vector<LostInstance> lostInstances(const Session& session, const JsonBody& cost) {
   const std::string node = cell(cost, "node");
-  const JsonBody all = answerIn(checked(session.client.get("/v1/services"), "a list of services"));
-  std::vector<JsonBody> instances = instancesOnNode(session, node, all);
+  const JsonBody all = answerIn(checked(session.client.get("/v1/services")));
+  std::vector<JsonBody> instances = listIn(
+      answerIn(checked(session.client.get("/v1/services?node=" + http::percentEncode(node)))), "instances");
   if (cost.requiredNumber("live_nodes") > 0) dropMovingInstances(session, node, instances);
   std::vector<LostInstance> lost;
   std::map<std::string, std::int64_t> stillPassing;

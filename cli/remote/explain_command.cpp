@@ -18,15 +18,6 @@ namespace {
 
 constexpr std::size_t kMovesShown = 10;
 
-bool isUnknownPath(const http::ClientAnswer& response) {
-  const http::ErrorKind kind = http::errorKindOf(response);
-  return kind == http::ErrorKind::UnknownPath || kind == http::ErrorKind::MistypedPath;
-}
-
-std::string explainedBody(const http::ClientAnswer& response, const char* feature) {
-  return isUnknownPath(response) ? checked(response, feature) : checked(response);
-}
-
 // A node is tried first, because its ID may contain a slash or be a number.
 http::ClientAnswer askWhy(http::HttpClient& client, const std::string& subject) {
   using http::percentEncode;
@@ -141,7 +132,7 @@ std::string parseMoment(const Arguments& arguments, const std::string& text) {
 }  // namespace
 
 void explainSubject(const Session& session, const Arguments& arguments) {
-  const auto response = shown(session, explainedBody(askWhy(session.client, arguments.word(0)), "explain"));
+  const auto response = shown(session, checked(askWhy(session.client, arguments.word(0))));
   if (!response) return;
   Printer& out = session.out;
   out.line({response->requiredText("summary"), Tone::Strong});
@@ -163,8 +154,7 @@ void explainSubject(const Session& session, const Arguments& arguments) {
 }
 
 void simulateChanges(const Session& session, const Arguments& arguments) {
-  const auto response =
-      shown(session, explainedBody(session.client.post("/v1/simulate", whatIfBody(arguments)), "simulate"));
+  const auto response = shown(session, checked(session.client.post("/v1/simulate", whatIfBody(arguments))));
   if (!response) return;
   Printer& out = session.out;
   out.line({response->requiredText("summary"), Tone::Strong});
@@ -182,7 +172,7 @@ void pastOwners(const Session& session, const Arguments& arguments) {
   std::string target = "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/owners";
   if (const auto at = arguments.value("--at"))
     target += "?at=" + http::percentEncode(parseMoment(arguments, *at));
-  const auto response = shown(session, explainedBody(session.client.get(target), "a history of owners"));
+  const auto response = shown(session, checked(session.client.get(target)));
   if (!response) return;
   Table table({"SINCE", "EPOCH", "PRIMARY", "REPLICAS", "WHY"});
   bool certain = true;

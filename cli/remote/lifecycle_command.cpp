@@ -76,17 +76,6 @@ http::ClientAnswer postStart(const Session& session, const std::string& target, 
   return response;
 }
 
-// An older node refuses the parameters with 400, and a newer one in an older cluster responds with 409.
-std::string checkedWithMarker(const http::ClientAnswer& response) {
-  try {
-    return checked(response);
-  } catch (const RequestRefused& error) {
-    const auto refusal = http::parseErrorResponse(response);
-    if (response.status != 400 && (!refusal || refusal->code != "upgrade_needed")) throw;
-    throw RequestRefused(std::string(error.what()) + "; --marker needs a cluster of version 0.8 or newer");
-  }
-}
-
 std::string verdictIn(const JsonBody& response, const std::string& path, bool wasCopy) {
   if (response.flag("complete") == true) return "complete";
   if (wasCopy) return "incomplete: " + path + " was a copy";
@@ -104,7 +93,7 @@ void announceWithMarker(const Session& session, std::string target, Duration tim
   const MarkerTokens tokens = file.beginStart();
   target += (target.find('?') == std::string::npos ? "?next_marker=" : "&next_marker=") + hex64(tokens.next);
   if (tokens.current != 0) target += "&marker=" + hex64(tokens.current);
-  const std::string body = checkedWithMarker(postStart(session, target, timeout));
+  const std::string body = checked(postStart(session, target, timeout));
   const JsonBody response = answerIn(body);
   const std::string sentence =
       instanceOf(response) + " may start now, and counts as " + verdictIn(response, path, tokens.wasCopy);

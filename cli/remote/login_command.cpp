@@ -71,7 +71,7 @@ void login(const Session& session, const Arguments&) {
   if (request.access.token.empty()) throw UsageError("login: there is no token on standard input");
   const auto client = clientFor(request.address, accessOf(request, Logins({})));
   const http::ClientAnswer self = client->get("/v1/access/self", {{http::kMembersHeader, "true"}});
-  const std::string body = checked(self, "tokens");
+  const std::string body = checked(self);
   const std::string done = "logged in at " + session.client.address() + " as " + cell(answerIn(body), "by");
   const Logins logins = Logins::ofUser(variableOfProcess);
   const std::vector<std::string> given = keptAs(session);

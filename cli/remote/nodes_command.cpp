@@ -80,20 +80,6 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
             id + " has left and owns nothing" + (leftover.empty() ? ": you can stop it" : ""));
 }
 
-// This checks the versions itself, because a leader of 0.2.0 would raise the level above its own, and all
-// nodes of that version would exit.
-http::ClientAnswer finishUpgrade(const Session& session) {
-  const auto before = session.client.get("/v1/upgrade");
-  const JsonBody levels = answerIn(before.status == 200 ? before.body : "{}");
-  std::vector<std::string> older;
-  for (const JsonBody& node : levels.objects("nodes"))
-    if (levels.number("level") == 1u && node.number("level") < levels.number("newest"))
-      older.push_back(node.requiredText("id") + " (" + node.requiredText("version") + ")");
-  if (!older.empty())
-    throw RequestRefused("the upgrade cannot be finished: upgrade or remove " + oneLine(joined(older)));
-  return session.client.post("/v1/upgrade/finish", "");
-}
-
 }  // namespace
 
 void nodes(const Session& session, const Arguments&) {
@@ -142,9 +128,9 @@ void upgrade(const Session& session, const Arguments& arguments) {
   if (arguments.word(0, "finish") != "finish")
     throw UsageError("upgrade '" + arguments.word(0) + "': expected finish, or nothing" +
                      didYouMean(arguments.word(0), {"finish"}));
-  const auto response =
-      arguments.words().empty() ? session.client.get("/v1/upgrade") : finishUpgrade(session);
-  const auto levels = shown(session, checked(response, "feature levels"));
+  const auto response = arguments.words().empty() ? session.client.get("/v1/upgrade")
+                                                  : session.client.post("/v1/upgrade/finish", "");
+  const auto levels = shown(session, checked(response));
   if (!levels) return;
   session.out.table(tableOf(
       listIn(*levels, "nodes"),

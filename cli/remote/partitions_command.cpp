@@ -122,13 +122,9 @@ void lookup(const Session& session, const Arguments& arguments) {
   std::string target = "/v1/lookup?key=" + http::percentEncode(arguments.word(0));
   const auto group = arguments.value("--group");
   if (group) target += "&group=" + http::percentEncode(*group);
-  auto followed = !group && session.forPeople() ? serviceWithCopies(session) : std::nullopt;
-  http::ClientAnswer response = session.client.get(target + (followed ? "&consistency=local" : ""));
-  if (followed && response.status == 400) {  // Nodes before 0.5.0 refuse the parameter.
-    followed.reset();
-    response = session.client.get(target);
-  }
-  const auto answer = shownUnlessForPeople(session, checked(response));
+  const auto followed = !group && session.forPeople() ? serviceWithCopies(session) : std::nullopt;
+  if (followed) target += "&consistency=local";
+  const auto answer = shownUnlessForPeople(session, checked(session.client.get(target)));
   if (!answer) return;
   for (const JsonBody& key : listIn(*answer, "keys")) {
     session.out.spans({"'" + cell(key, "key") + "' is in ",

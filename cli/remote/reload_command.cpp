@@ -41,8 +41,6 @@ Table changesTable(const JsonBody& response, bool forPeople) {
 
 void reload(const Session& session, const Arguments&) {
   const auto response = session.client.post("/v1/node/reload", "");
-  if (response.status == 404)
-    throw RequestRefused("this node runs a version that cannot do this: send it SIGHUP, or upgrade it");
   const JsonBody changes = answerIn(checked(response));
   if (shown(session, response.body)) {
     const Table table = changesTable(changes, session.forPeople());

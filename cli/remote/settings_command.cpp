@@ -35,7 +35,7 @@ void settings(const Session& session, const SettingsGroup& group, const Argument
   if (changes.size() > group.options.size()) arguments.refuse();
   const auto response = changes.empty() ? session.client.get(group.target)
                                         : session.client.patch(group.target, changeOf(group, changes));
-  const auto values = shown(session, checked(response, "these settings"));
+  const auto values = shown(session, checked(response));
   if (!values) return;
   Table table({"SETTING", "VALUE"});
   for (const ck_option& option : group.options)

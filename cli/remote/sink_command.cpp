@@ -99,14 +99,12 @@ struct Letters {
   std::vector<JsonBody> newest;
 };
 
-// Returns nothing if the node's version cannot list dead letters.
-std::optional<Letters> lettersOf(const Session& session, const std::string& sink, bool all) {
+Letters lettersOf(const Session& session, const std::string& sink, bool all) {
   Letters letters;
   for (;;) {
     const auto response =
         session.client.get(sink + "/dead-letters?offset=" + std::to_string(letters.newest.size()) +
                            "&limit=" + std::to_string(all ? kLettersOfAPage : kNewestLetters));
-    if (response.status == 404) return std::nullopt;
     const JsonBody page = answerIn(checked(response));
     const std::vector<JsonBody> some = listIn(page, "letters");
     if (letters.newest.empty()) letters.total = page.requiredNumber("total");
@@ -145,11 +143,9 @@ void controlSink(const Session& session, const Arguments& arguments, const std::
 
 // A letter that is refused stays, and does not hold up the others.
 void sendAllLetters(const Session& session, const std::string& sink) {
-  checked(session.client.get(sink));
-  const auto letters = lettersOf(session, sink, true);
-  if (!letters) throw RequestRefused("this node's version cannot list dead letters");
+  const Letters letters = lettersOf(session, sink, true);
   std::set<std::uint64_t> events;
-  for (const JsonBody& letter : letters->newest)
+  for (const JsonBody& letter : letters.newest)
     if (const auto event = letter.object("event")) events.insert(event->requiredNumber("seq"));
   std::uint64_t left = 0;
   std::string firstRefusal;
@@ -198,19 +194,17 @@ void listSinks(const Session& session, const Arguments&) {
 void showSink(const Session& session, const Arguments& arguments) {
   const std::string target = sinkTarget(arguments), body = checked(session.client.get(target));
   const JsonBody sink = answerIn(body);
-  const auto letters = lettersOf(session, target, arguments.has("--all"));
+  const Letters letters = lettersOf(session, target, arguments.has("--all"));
   if (session.output == Output::Table) {
     session.out.table(factsOfSink(sink, session.forPeople()));
     session.out.line();
-    return letters ? printLetters(session.out, *letters)
-                   : session.out.line("this node's version cannot list dead letters");
+    return printLetters(session.out, letters);
   }
-  if (!letters) return session.out.json(body);
   JsonText json;
-  json.beginObject().field("total", letters->total);
-  if (letters->overwritten != 0) json.field("overwritten", letters->overwritten);
+  json.beginObject().field("total", letters.total);
+  if (letters.overwritten != 0) json.field("overwritten", letters.overwritten);
   json.key("letters").beginArray();
-  for (const JsonBody& letter : letters->newest) letter.write(json);
+  for (const JsonBody& letter : letters.newest) letter.write(json);
   session.out.json(body.substr(0, body.rfind('}')) +
                    ",\"dead_letters\":" + json.endArray().endObject().text() + "}");
 }

@@ -53,7 +53,6 @@ std::string webUiUrlOf(const std::string& address) {
   return scheme + address + (address.ends_with('/') ? "ui/" : "/ui/");
 }
 
-// Nodes of older versions lack some fields.
 Table statusForPeople(const JsonBody& status, const std::string& address) {
   Table table;
   const auto add = [&table](const char* name, Span value) {
@@ -66,10 +65,8 @@ Table statusForPeople(const JsonBody& status, const std::string& address) {
   add("role", stateSpan(cell(status, "role")));
   add("leader", leaderOf(status));
   if (const std::uint64_t nodes = cluster.requiredNumber("nodes"); nodes > 0) {
-    add("cluster",
-        cell(cluster, "name") + ", " + counted(nodes, "node") +
-            (cluster.has("feature_level") ? ", feature level " + cell(cluster, "feature_level") : "") +
-            ", id " + cell(cluster, "id"));
+    add("cluster", cell(cluster, "name") + ", " + counted(nodes, "node") + ", feature level " +
+                       cell(cluster, "feature_level") + ", id " + cell(cluster, "id"));
     add("health", stateSpan(cell(cluster, "health")));
   } else {
     add("cluster", {"this node is not yet part of one", Tone::Warning});

@@ -63,7 +63,7 @@ void deletePrefix(const Session& session, const Arguments& arguments) {
   Progress progress;
   for (bool more = true; more;) {
     if (inSteps) response = session.client.del(target + "&limit=" + std::to_string(kMaxDeletedAtOnce));
-    const JsonBody step = answerIn(valuesResponse(response, "deletes by prefix"));
+    const JsonBody step = answerIn(checked(response));
     deleted += step.requiredNumber("deleted");
     index = step.requiredNumber("index");
     more = inSteps && step.number("deleted") == kMaxDeletedAtOnce;

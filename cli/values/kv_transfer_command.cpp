@@ -9,9 +9,7 @@
 #include "cli/output/progress.hpp"
 #include "cli/output/words.hpp"
 #include "cli/values/export_format.hpp"
-#include "cli/values/value_cells.hpp"
 #include "clients/cpp/client/value_json.hpp"
-#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -31,8 +29,7 @@ Values firstBatchOf(Values values) {
   return values.first(count);
 }
 
-// Returns false if the cluster does not support transactions yet.
-bool putTogether(http::HttpClient& client, Values batch) {
+void putTogether(http::HttpClient& client, Values batch) {
   JsonText json;
   json.beginObject().key("then").beginArray();
   for (const ExportedValue& value : batch) {
@@ -40,23 +37,19 @@ bool putTogether(http::HttpClient& client, Values batch) {
     if (!value.ttl.empty()) json.field("ttl", value.ttl);
     json.endObject();
   }
-  const http::ClientAnswer response = client.post("/v1/kv", json.endArray().endObject().text());
-  const auto refusal = http::parseErrorResponse(response);
-  if (lacksRoute(response) || (refusal && refusal->code == "upgrade_needed")) return false;
-  checked(response);
-  return true;
+  checked(client.post("/v1/kv", json.endArray().endObject().text()));
 }
 
 // `done` is also up to date after an exception.
 void putAll(http::HttpClient& client, Values values, std::size_t& done) {
   Progress progress;
-  for (bool inBatches = true; done < values.size();) {
+  while (done < values.size()) {
     progress.show("has imported " + std::to_string(done) + " of " + counted(values.size(), "value"), done,
                   values.size());
-    const Values batch = inBatches ? firstBatchOf(values.subspan(done)) : values.subspan(done, 1);
+    const Values batch = firstBatchOf(values.subspan(done));
     if (batch.size() > 1) {
-      inBatches = putTogether(client, batch);
-      done += inBatches ? batch.size() : 0;
+      putTogether(client, batch);
+      done += batch.size();
       continue;
     }
     const ExportedValue& one = batch.front();

@@ -65,7 +65,7 @@ void kvWatch(const Session& session, const Arguments& arguments) {
     const auto response =
         begins ? std::optional(reader.get(target + cursor)) : reader.follow(target + cursor);
     if (!response) continue;
-    const JsonBody page = answerIn(valuesResponse(*response, "watches"), JsonBody::Names::InOrder);
+    const JsonBody page = answerIn(checked(*response), JsonBody::Names::InOrder);
     for (const JsonBody& item : listIn(page, "changes"))
       if (!begins || from || !session.forPeople() ||
           stateIn<WatchMarker>(item, "change") != WatchMarker::Reset)

@@ -26,9 +26,8 @@ void transact(const Session& session, const Arguments& arguments) {
   const std::string file = arguments.word(0, "-");
   const std::string request = parseTransaction(readInput(session, file), nameOfInput(file));
   const auto reconnected = clientAfterInput(session);
-  const auto done = shown(
-      session,
-      valuesResponse((reconnected ? *reconnected : session.client).post("/v1/kv", request), "transactions"));
+  const auto done =
+      shown(session, checked((reconnected ? *reconnected : session.client).post("/v1/kv", request)));
   if (!done) return;
   Table table({"DONE", "KEY", "VERSION", "RESULT"});
   for (const JsonBody& result : listIn(*done, "results"))

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "cli/common/answers.hpp"
 #include "cli/output/printable.hpp"
 #include "cli/output/words.hpp"
 #include "clients/cpp/client/value_json.hpp"
@@ -17,14 +16,6 @@ Span valueSpan(const JsonBody& entry, const Terminal& terminal, std::size_t colu
   if (!isUtf8(bytes)) return {"(" + sizeInWords(bytes.size()) + " of binary data)", Tone::Faint};
   const std::size_t room = std::max(terminal.columns, columnsBefore + kMinColumns) - columnsBefore;
   return cutToColumns(printable(cutUtf8(bytes, room * kMaxBytesPerColumn)), room);
-}
-
-bool lacksRoute(const http::ClientAnswer& response) {
-  return response.status == 404 || response.status == 405;
-}
-
-std::string valuesResponse(const http::ClientAnswer& response, const std::string& feature) {
-  return lacksRoute(response) ? checked({404, {}, {}}, feature) : checked(response);
 }
 
 }  // namespace clusterkit::cli

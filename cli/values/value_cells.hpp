@@ -13,8 +13,4 @@ namespace clusterkit::cli {
 // after `columnsBefore`, and only the size of binary data.
 Span valueSpan(const JsonBody& entry, const Terminal& terminal, std::size_t columnsBefore);
 
-// Works like checked(), but reports a node without this route as one whose version lacks `feature`.
-std::string valuesResponse(const http::ClientAnswer& response, const std::string& feature);
-bool lacksRoute(const http::ClientAnswer& response);
-
 }  // namespace clusterkit::cli

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cluster/codec/upgrade.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -48,7 +50,7 @@ bool isFirstOwnership(const ClusterState& state, std::string_view node, Partitio
 }  // namespace
 
 std::string whyNoCalls(const ClusterState& state, const NodeRecord& self) {
-  if (state.level < kApplicationLevel) return "copy hooks need a finished upgrade: clusterkit upgrade finish";
+  if (isMigrating(state)) return migrationText(state);
   if (!isSafe(state) || followed(state).empty())
     return std::string("copy hooks need these settings: clusterkit rebalance settings handoff=safe") +
            (followed(state).empty() ? " follow=SERVICE" : "") +
@@ -82,7 +84,7 @@ bool mayHaveUnmergedData(const ClusterState& state, MemberId self, PartitionId p
   if (hasLeftBehind(state, self, partition)) return true;  // rule LeftBehindDataStays
   // Hooks for several copies never replace their target, because clients write to it.
   const bool hookReplacesTarget = state.facts->replicationFactor == 1;
-  if (state.level < kServerGuardsLevel || !hookReplacesTarget) return false;
+  if (!hookReplacesTarget) return false;
   // Partitions move while a cluster is being set up, before an adoption has merged what its servers started
   // with.
   const bool mayHaveOwnData = hasUnknownData(state, self) && !wasAdopted(state);

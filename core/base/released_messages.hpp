@@ -26,7 +26,6 @@ constexpr bool namesDivergedLog(std::string_view failure) {
 enum class Kind : std::uint8_t {
   Other,
   UnknownPath,
-  MistypedPath,  // The path is unknown, and the message continues with a hint.
   UnknownNode,
   BadPartitionName,
   NotInCluster,
@@ -35,8 +34,7 @@ enum class Kind : std::uint8_t {
 };
 
 constexpr Kind kindOf(std::string_view message) {
-  if (message == kUnknownPath) return Kind::UnknownPath;
-  if (message.starts_with(kUnknownPath)) return Kind::MistypedPath;
+  if (message.starts_with(kUnknownPath)) return Kind::UnknownPath;
   if (message.starts_with(kUnknownNode)) return Kind::UnknownNode;
   if (message.starts_with(kBadPartitionName)) return Kind::BadPartitionName;
   if (message.starts_with(kNotInCluster)) return Kind::NotInCluster;

@@ -40,7 +40,7 @@ void requireOwnUuid(const ClusterState& state, const ServiceRecord& node) {
 
 // Returns nothing for a member of the cluster, which describes itself.
 std::optional<ServiceRecord> parseExternalNode(const RequestFields& fields, const ClusterState& state,
-                                               const std::string& name, IgnoredFields& ignored) {
+                                               const std::string& name) {
   if (state.findNode(name) != nullptr) return std::nullopt;
   const ServiceRecord* present = findService(state, name, "");
   if (present != nullptr && fields.flag("SkipNodeUpdate")) {
@@ -55,10 +55,10 @@ std::optional<ServiceRecord> parseExternalNode(const RequestFields& fields, cons
   if (node.spec.address.empty() && !fields.flag("SkipNodeUpdate"))
     http::refuseRequest("Must provide address if SkipNodeUpdate is not set");
   node.spec.meta = fields.map("NodeMeta").textMap();
-  if (ignored.takes(fields, "TaggedAddresses"))
+  if (fields.isSet("TaggedAddresses"))
     for (const auto& [tag, address] : fields.map("TaggedAddresses").textMap())
       node.taggedAddresses.push_back({tag, address});
-  if (ignored.takes(fields, "ID")) node.nodeUuid = fields.text("ID");
+  if (fields.isSet("ID")) node.nodeUuid = fields.text("ID");
   if (!node.nodeUuid.empty() && (present == nullptr || present->nodeUuid != node.nodeUuid))
     requireOwnUuid(state, node);
   return node;
@@ -89,18 +89,12 @@ ServiceRecord parseCatalogService(const RequestFields& fields, const ClusterStat
   return service;
 }
 
-// Below feature level 2, older nodes take the name literally, and a write must not depend on the node that
-// receives it.
-std::string parseNodeName(const RequestFields& fields, const ClusterState& state) {
-  return state.level >= 2 ? spellingOfNode(state, fields.text("Node")) : fields.text("Node");
-}
-
 RegisterService parseCommand(const RequestFields& fields, const ClusterState& state, IgnoredFields& ignored) {
   ignored.refuseOthers(fields, std::string(kCatalogFields) +
                                    "ID TaggedAddresses NodeMeta SkipNodeUpdate Service Check Checks");
-  const std::string name = parseNodeName(fields, state);
+  const std::string name = spellingOfNode(state, fields.text("Node"));
   if (name.empty()) http::refuseRequest("Must provide node");
-  std::optional<ServiceRecord> node = parseExternalNode(fields, state, name, ignored), service;
+  std::optional<ServiceRecord> node = parseExternalNode(fields, state, name), service;
   if (const auto described = fields.object("Service"))
     service = parseCatalogService(*described, state, name, ignored);
   std::vector<RequestFields> checks = fields.objects("Checks");
@@ -109,7 +103,7 @@ RegisterService parseCommand(const RequestFields& fields, const ClusterState& st
     // A member runs its checks itself, and would not adopt the status in this request.
     if (!node) http::refuseRequest("node " + name + " is a member of the cluster; register its checks there");
     if (const std::string on = check.text("Node"); !on.empty() && !equalsIgnoreCase(on, name))
-      ignored.refuse("Check.Node", "check node \"" + on + "\" does not match node \"" + name + '"');
+      http::refuseRequest("check node \"" + on + "\" does not match node \"" + name + '"');
     const std::string of = check.text("ServiceID");
     if (!of.empty() && !service) service = presentService(state, name, of);
     if (!of.empty() && service->spec.id != of)
@@ -156,7 +150,7 @@ void ExternalNodes::add(http::Call& call) const {
   const RequestFields fields(call.request.body);
   requireDatacenter(fields.text("Datacenter"), datacenter_);
   const auto state = api_.reader.state();
-  IgnoredFields ignored(state->level);
+  IgnoredFields ignored;
   RegisterService command;
   try {
     command = parseCommand(fields, *state, ignored);

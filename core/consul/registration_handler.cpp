@@ -108,7 +108,7 @@ void RegistrationHandler::requireRunnable(const ServiceRecord& service) const {
 }
 
 void RegistrationHandler::registerService(http::Call& call) const {
-  IgnoredFields ignored(api_.reader.state()->level);
+  IgnoredFields ignored;
   ServiceRecord service = parseAgentService(RequestFields(call.request.body), api_.local.node().id, ignored);
   http::authorizeRegistration(call, *api_.reader.state(), service);
   requireRunnable(service);
@@ -140,7 +140,7 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
   const RequestFields fields(call.request.body);
   const std::string name = fields.text("Name");
   if (name.empty()) http::refuseRequest("Missing check name");
-  IgnoredFields ignored(api_.reader.state()->level);
+  IgnoredFields ignored;
   ServiceCheck check = parseAgentCheck(fields, name, ignored);
   const std::string service = fields.text("ServiceID");
   authorizeCheck(call, *api_.reader.state(), api_.local.node().id, service, check);

@@ -122,8 +122,8 @@ namespace fields {
 auto tableOf(Type<JoinDuty>)
     -> Table<Data<1, &JoinDuty::command>, OptionalFixed64<2, &JoinDuty::cluster>,
              Message<3, &JoinDuty::clusterName>, OptionalVarint<4, &JoinDuty::partitionCount>,
-             OptionalVarint<5, &JoinDuty::replicationFactor>, OptionalVarint<6, &JoinDuty::protocol>,
-             OptionalVarint<7, &JoinDuty::previousBoot>, Data<8, &JoinDuty::by>>;
+             OptionalVarint<6, &JoinDuty::protocol>, OptionalVarint<7, &JoinDuty::previousBoot>,
+             Data<8, &JoinDuty::by>>;
 auto tableOf(Type<AnnounceDuty>) -> Table<Data<1, &AnnounceDuty::command>>;
 auto tableOf(Type<RemoveDuty>)
     -> Table<Data<1, &RemoveDuty::node>, Word<2, &RemoveDuty::consent>, Data<3, &RemoveDuty::idempotencyKey>,

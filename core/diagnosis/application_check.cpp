@@ -10,7 +10,6 @@ namespace clusterkit::diagnosis {
 namespace {
 
 constexpr std::uint64_t kManyFailedCalls = 3;
-constexpr std::uint64_t kFirstLevelWithApplications = 2;
 
 // Lists the matching nodes among those that are up and may own partitions.
 std::string ownersWhere(const ClusterResponse& cluster,
@@ -70,8 +69,7 @@ std::string ownersWithoutHook(const ClusterResponse& cluster) {
 }
 
 bool nothingCopies(const ClusterResponse& cluster) {
-  return cluster.safe && cluster.level >= kFirstLevelWithApplications && !cluster.hasApplications &&
-         !usesHooks(cluster);
+  return cluster.safe && !cluster.hasApplications && !usesHooks(cluster);
 }
 
 // An application may also report its copies without ever registering a store. With one copy, none is missing,

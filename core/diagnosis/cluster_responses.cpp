@@ -26,7 +26,7 @@ using std::chrono::milliseconds;
 
 constexpr std::size_t kAtOnce = 128;
 
-// Returns an empty object if the node lacks the resource, because it is an older version or has no cluster.
+// Returns an empty object if the node cannot serve the resource, for example because it has no cluster.
 JsonBody askIfThere(Source& client, const std::string& target) {
   const http::ClientAnswer response = client.get(target);
   // checked() throws here: the resource exists, but this token may not read it.

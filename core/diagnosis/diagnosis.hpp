@@ -39,7 +39,7 @@ struct SinkAnswer {
   std::uint64_t kept = 0;    // partitions that a copy hook does not drop, because nobody has copied them
   bool hasDelivered = true;  // at least one event since the sink started
   FailedPartitions failed = {};
-  std::string retriedType = {};  // Older versions report neither this nor `movesData`.
+  std::string retriedType = {};
   bool movesData = false;
 };
 // A program that calls its hooks itself, and reports them to its node.
@@ -74,7 +74,7 @@ struct EngineResponse {
   std::uint64_t disksPerWrite = 0, usedBytes = 0, quotaBytes = 0;  // 0 if unknown
 };
 
-// Whether the requests of a node complete, as it reports itself. Older versions do not report it.
+// Whether the requests of a node complete, as it reports itself.
 struct ServingResponse {
   bool stalled = false;
   ReportedState<WaitCause> cause = {};    // the first thing that requests wait for
@@ -96,11 +96,11 @@ struct NodeResponse {
   std::string problem;               // the problem that the node reports; empty if none
   std::vector<std::string> warnings;
   std::uint64_t appliedIndex = 0;
-  std::optional<DiskResponse> disk;                // older versions report neither this nor `clock`
+  std::optional<DiskResponse> disk;
   std::optional<std::chrono::milliseconds> clock;  // its offset ahead of the caller's clock
   std::chrono::milliseconds responseTime{};        // the round trip, which limits the precision of `clock`
   std::vector<SinkAnswer> sinks;
-  bool sinksKnown = true;  // false if an older version hides them from other nodes
+  bool sinksKnown = true;  // false if the node has not listed them
   std::optional<EngineResponse> engine;
   std::string clusterId;
   std::map<std::uint64_t, std::string> stateHashes;  // by log index

@@ -15,8 +15,7 @@ using Shares = std::map<std::string, EvennessResponse::Share>;
 
 constexpr std::size_t kMaxNamed = 5;  // names in one finding
 
-// Returns an empty object if the node lacks the resource, because it is an older version or a leader that was
-// just elected.
+// Returns an empty object if the node cannot serve the resource, as a leader that was just elected cannot.
 JsonBody optionalResponse(Source& client, const std::string& target) {
   const http::ClientAnswer response = client.get(target);
   return client.parse(response.status == 200 ? response.body : "{}");

@@ -240,7 +240,7 @@ WaitForRetry forAHandOver() {
 
 std::optional<GroupsReport> checkGroups(Source& client, const WaitForRetry& waitForRetry) {
   const int status = client.get("/v1/groups?limit=1&consistency=local").status;
-  if (status == 404 || status == 503) return std::nullopt;  // an older version; a node without a cluster
+  if (status == 503) return std::nullopt;  // The node has no cluster.
   const auto takeSample = status == 403 ? sampleFromMetrics : sampleFromMaps;
   GroupsSample sample = takeSample(client);
   const auto mayPass = [](const auto& group) { return group.second.mayPass; };

@@ -96,17 +96,12 @@ std::string voterZoneWarning(const ClusterResponse& cluster) {
 }
 
 std::string nonVoterWarning(const ClusterResponse& cluster) {
-  const bool isInEffect = cluster.level >= kNonVoterLevel;
   std::vector<std::string> nodes;
   for (const NodeResponse& node : cluster.nodes)
-    if (node.declinesVote && (!isInEffect || hasVote(cluster, node))) nodes.push_back(node.id);
+    if (node.declinesVote && hasVote(cluster, node)) nodes.push_back(node.id);
   if (nodes.empty()) return {};
   const bool one = nodes.size() == 1;
-  const std::string start = firstOf(nodes) + (one ? " has" : " have") + " node.voter = false, but ";
-  if (!isInEffect)
-    return start + "may vote until the cluster is at feature level " + std::to_string(kNonVoterLevel) +
-           ": upgrade all nodes, and run clusterkit upgrade finish";
-  return start +
+  return firstOf(nodes) + (one ? " has" : " have") + " node.voter = false, but " +
          (one ? "keeps its vote until the cluster can spare it: "
               : "keep their votes until the cluster can spare them: ") +
          remedyForKeptVotes(cluster);

@@ -16,8 +16,7 @@ std::vector<std::string> downNodeFindings(const ClusterResponse& cluster);
 // These return a warning, or an empty string. A warning does not fail the check.
 std::string seedWarning(const ClusterResponse& cluster);
 std::string voterZoneWarning(const ClusterResponse& cluster);
-// This one is about nodes with node.voter = false that still vote, or that the feature level does not
-// protect.
+// This one is about nodes with node.voter = false that still vote.
 std::string nonVoterWarning(const ClusterResponse& cluster);
 // This one is about a drain that cannot finish, because only nodes with node.voter = false would be left.
 std::string lastVoterWarning(const ClusterResponse& cluster);

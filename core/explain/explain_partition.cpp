@@ -80,11 +80,7 @@ class PartitionExplainer {
 
   void addHistory() {
     const OwnerHistory* history = state_.ownerHistory.find(BigEndianKey(partition_));
-    if (history == nullptr) {
-      out_.reasons.emplace_back("Its history is unknown: the history of owners needs feature level 2.");
-      return;
-    }
-    const std::vector<PastOwners> changes = changesIn(*history);
+    const auto changes = history != nullptr ? changesIn(*history) : std::vector<PastOwners>();
     if (changes.empty()) {
       out_.reasons.emplace_back("Its history is unknown: the stored history of owners is damaged.");
       return;

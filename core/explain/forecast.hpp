@@ -21,8 +21,7 @@ class Forecast {
   // Plans the next rebalance on the caller's thread. `situation` must outlive this object.
   explicit Forecast(const Situation& situation);
 
-  // Returns the cluster's policy. Below feature level 1 this has the defaults, while the leader uses its own
-  // configuration file.
+  // Returns the cluster's policy, or the defaults until the first leader has committed one.
   const RebalancePolicy& policy() const { return policy_; }
   // Returns the next rebalance, which is empty while one is in progress.
   const RebalancePlan& plan() const { return plan_; }

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "cluster/codec/command_codec.hpp"
-#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit::facade {
 namespace {
@@ -68,21 +67,13 @@ void renewSession(const Cluster& cluster, std::string session, MonotonicTime dea
                      converted(std::move(done), [](const DutyResult& result) { return result.index; }));
 }
 
-// Below the feature level of groups the request is not sent, because an older leader would not know it.
 void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime deadline,
                  Callback<Outcome> done) {
   // No other node could renew the lease, so the worker is told to stop at once.
   if (cluster.local.lineage().oldCopy != 0)
     return done(Outcome{OutcomeCode::WorkerEnded, {}, 0, kOldCopyAdvice});
   if (auto failure = whyNoGrants(cluster)) return done(*std::move(failure));
-  if (!notYet(*cluster.reader.state(), ReportWorker()))
-    return cluster.leader.ask(std::move(duty), deadline, converted(std::move(done), outcomeOf));
-  cluster.proposer.readBarrier(deadline, [&cluster, duty = std::move(duty), deadline,
-                                          done = std::move(done)](Answer<LogIndex> barrier) {
-    if (!barrier) return done(std::move(barrier.failure()));
-    if (auto refusal = notYet(*cluster.reader.state(), ReportWorker())) return done(*std::move(refusal));
-    renewWorker(cluster, duty, deadline, done);
-  });
+  cluster.leader.ask(std::move(duty), deadline, converted(std::move(done), outcomeOf));
 }
 
 void groupLoads(const Cluster& cluster, std::string group, MonotonicTime deadline,
@@ -116,7 +107,6 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
                  done = std::move(done)](const Answer<DutyResult>& response) {
     if (!response) return done(response.failure());
     const MemberId leader = response.value().leader;
-    if (cluster.reader.state()->level < TransferLeadership::since) return done(leader);
     // The transfer has succeeded even if this command, and with it the event, is lost.
     cluster.proposer.propose(TransferLeadership{leader}, options,
                              [leader, done](const Answer<Outcome>&) { done(leader); });
@@ -131,20 +121,13 @@ void checkStop(const Cluster& cluster, NodeId node, MonotonicTime deadline, Call
           return done(response.value().stop.value_or(StopVerdict::notNow("the leader gave no verdict")));
         const Failure& failure = response.failure();
         if (failure.kind == FailureKind::NotFound) return done(failure);
-        if (failure.kind == FailureKind::Unsupported)
-          return done(Failure{failure.kind, "the leader runs an older version: use clusterkit can-stop"});
         done(StopVerdict::notNow("no leader has responded: " + failure.message));
       });
 }
 
 void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done) {
-  Callback<Outcome> explain = [done = std::move(done)](Answer<Outcome> response) {
-    if (!response && response.failure().kind == FailureKind::Unsupported)
-      response = Failure{FailureKind::Refused, "the leader runs an older version: upgrade it first"};
-    done(std::move(response));
-  };
   cluster.leader.ask(FinishUpgradeDuty{std::move(options.by)}, options.deadline,
-                     converted(std::move(explain), outcomeOf));
+                     converted(std::move(done), outcomeOf));
 }
 
 void previewRebalance(const Cluster& cluster, MonotonicTime deadline, Callback<DutyResult> done) {

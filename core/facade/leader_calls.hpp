@@ -54,7 +54,7 @@ void removeNode(const Cluster& cluster, NodeId node, RemoveNode::Consent consent
 void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteOptions options,
                         Callback<MemberId> done);
 // Asks whether a node may stop now. If no leader responds, the verdict is a refusal. The request fails only
-// if there is no such node, or if the leader runs a version without this check.
+// if there is no such node.
 void checkStop(const Cluster& cluster, NodeId node, MonotonicTime deadline, Callback<StopVerdict> done);
 // Raises the feature level to that of the newest members. The request is refused while any member is older.
 void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done);

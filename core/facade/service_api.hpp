@@ -25,7 +25,7 @@ class ServiceApi {
   // `done` is called only after the cluster has committed it. Fails with NotFound if this node has no such
   // check.
   virtual void reportCheck(CheckReport report, MonotonicTime deadline, Callback<CheckStatus> done) = 0;
-  // Acts as reportCheck() for a check of another node, which must have feature level 4. Fails with Unknown if
+  // Acts as reportCheck() for a check of another node. Fails with Unknown if
   // that node does not respond within a few seconds.
   virtual void forwardReport(NodeId node, CheckReport report, Callback<CheckStatus> done) = 0;
   // Returns the last report for a check, or nullopt if there was none. It may be newer than the replicated

@@ -107,7 +107,6 @@ std::string joinRequestBody(const facade::JoinRequest& request, const PluginName
   if (claims.cluster) json.field("cluster_id", hex64(claims.cluster->value));
   if (claims.clusterName) json.field("cluster_name", *claims.clusterName);
   if (claims.partitionCount) json.field("partition_count", *claims.partitionCount);
-  if (claims.replicationFactor) json.field("replication_factor", *claims.replicationFactor);
   if (claims.protocol) json.field("protocol", *claims.protocol);
   if (claims.previousBoot) json.field("previous_boot", hex64(*claims.previousBoot));
   if (!plugins.transport.empty()) json.field("transport", plugins.transport);
@@ -143,7 +142,6 @@ facade::JoinRequest parseJoinRequest(const JsonBody& body) {
   if (body.has("cluster_id")) claims.cluster = ClusterId(hexNumber(body, "cluster_id"));
   claims.clusterName = body.text("cluster_name");
   claims.partitionCount = optionalSmall(body, "partition_count");
-  claims.replicationFactor = optionalSmall(body, "replication_factor");
   claims.protocol = optionalSmall(body, "protocol");
   if (body.has("previous_boot")) claims.previousBoot = hexNumber(body, "previous_boot");
   return request;

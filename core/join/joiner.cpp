@@ -86,7 +86,6 @@ void Joiner::waitFor(const std::string& why) {
 
 bool Joiner::tryAll() {
   std::vector<SeedResponse> answers;
-  std::optional<std::string> misfit;
   refusal_.reset();
   for (const std::string& seed : seeds()) {
     if (seed == request_.self.address) {
@@ -108,14 +107,7 @@ bool Joiner::tryAll() {
     }
     const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});
-    if (seen == nullptr || seen->founder) continue;
-    // A seed of an earlier release would not compare them, but its status names its plugins.
-    if (const auto mismatch = pluginMismatch("this node", request_.self.plugins, seen->node, seen->plugins)) {
-      misfit = "join refused: " + *mismatch;
-      report(seed, *misfit);
-    } else if (trySeed(seed)) {
-      return true;
-    }
+    if (seen != nullptr && !seen->founder && trySeed(seed)) return true;
   }
   if (abort_->aborted()) return true;
   if (request_.mayFound && answers_.expects) answers_.expects(bootstrapSeedAmong(answers, request_.self));
@@ -128,7 +120,6 @@ bool Joiner::tryAll() {
     return true;
   }
   if (refusal_) why = refusal_;
-  if (misfit) why = misfit;
   waitFor(*why);
   return false;
 }

@@ -269,7 +269,7 @@ TEST_F(ApiTest, StatusHasTheHashOfTheState) {
       R"("voters":["node-1","node-2"],"learners":["node-3"],"state_hash":")" +
           hash + R"(","state_hash_index":)" + index +
           R"(,"cluster":{"id":"00000000000000c1","name":"test","generation":0,"map_epoch":1,"nodes":3,)"
-          R"("health":"degraded","feature_level":0},)"
+          R"("health":"degraded","feature_level":7},)"
           R"("last_sync":"2023-11-14T22:13:20.000000000Z","age_ms":0,"uptime_ms":3723400,)"
           R"("time":"2023-11-14T22:13:20.000000000Z","disk":{"free":7,"size":9,"full":false},)"
           R"("access":"open","unchecked_hosts":{"seen":[]},"plugins":[{"kind":"consensus",)"

@@ -32,13 +32,6 @@ TEST_P(Mistakes, MakeNoCallWhileANewNodeNamesTheServerOfAnother) {
   cluster.expectEverywhere({1});
 }
 
-TEST_P(Mistakes, ReadNoSourceWhoseAddressIsSharedBelowLevel6) {
-  HookedServers older(GetParam(), HookedServers::Joins::AfterSafe, 5);
-  for (const std::uint64_t n : {2, 3}) older.publish(n, "kv", "", 7001);
-  older.addWithoutCopying(4);
-  for (const std::uint64_t n : {1, 2, 3, 4}) EXPECT_THAT(older.begin(n), IsEmpty());
-}
-
 TEST_P(Mistakes, FailOnlyTheNodeThatTakesTheAddressOfAnother) {
   cluster.write(1);
   cluster.publish(2, "kv", "", 7001);

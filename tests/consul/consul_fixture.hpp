@@ -26,15 +26,9 @@ using testing::StartsWith;
 
 class ConsulTest : public testing::Test {
  protected:
-  explicit ConsulTest(FeatureLevel level = kNewestLevel,
-                      http::test::FakeCluster::Start start = http::test::FakeCluster::Start::ThreeNodes)
+  explicit ConsulTest(http::test::FakeCluster::Start start = http::test::FakeCluster::Start::ThreeNodes)
       : cluster_(start), server_(http::test::onFreePort(options()), api_) {
-    for (const std::uint64_t number : {1U, 2U, 3U}) {
-      NodeSpec node = http::test::specOf(number);
-      node.version = versionWithLevel("0.2.0", level);
-      cluster_.apply(UpdateNode{node});
-    }
-    cluster_.apply(RaiseLevel{level});
+    cluster_.upgrade();
     cluster_.view.id = "node-1";
     api_.attach(server_);
     server_.start();

@@ -7,7 +7,7 @@ namespace {
 
 class ConsulProtection : public ConsulTest {
  protected:
-  ConsulProtection() : ConsulTest(kNewestLevel, http::test::FakeCluster::Start::NewCluster) {}
+  ConsulProtection() : ConsulTest(http::test::FakeCluster::Start::NewCluster) {}
   // With this header, a request over loopback counts as one from another machine.
   RawResponse getAsStranger(const std::string& target) const {
     return request("GET", target, "", std::string(http::kRemoteCheckHeader) + ": true\r\n");

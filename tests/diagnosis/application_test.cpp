@@ -49,7 +49,6 @@ class ShardedCheck : public testing::Test {
  protected:
   ShardedCheck() {
     cluster_.leader = "n1";
-    cluster_.level = 4;
     cluster_.followed = "kv";
     cluster_.safe = cluster_.hasHookApplications = true;
     cluster_.registeredAt = {"n1", "n2"};

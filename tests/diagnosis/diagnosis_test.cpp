@@ -38,7 +38,7 @@ class Diagnosis : public testing::Test {
     cluster_.partitions = 64;
     cluster_.replicationFactor = 3;
     cluster_.rebalance = "idle";
-    cluster_.level = cluster_.newestLevel = 1;
+    cluster_.level = cluster_.newestLevel = 7;
   }
 
   NodeResponse& node(int number) { return cluster_.nodes[static_cast<std::size_t>(number - 1)]; }
@@ -71,7 +71,7 @@ TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
             "clocks: agree\n"
             "sinks: none\n"
             "partitions: 64 with 3 copies each\n"
-            "versions: feature level 1\n");
+            "versions: feature level 7\n");
 }
 
 TEST_F(Diagnosis, NamesPartitionsInOneZoneWhenAnotherCouldTakeCopies) {
@@ -313,7 +313,7 @@ TEST_F(Diagnosis, PartitionsSayWhatHelps) {
 }
 
 TEST_F(Diagnosis, AnUpgradeIsToBeFinished) {
-  cluster_.newestLevel = 2;
+  cluster_.newestLevel = 8;
   cluster_.notUpgraded = {"n3"};
   EXPECT_THAT(of("versions").findings,
               ElementsAre(HasSubstr("n3 not upgraded yet: continue with docs/operate/upgrade.md")));

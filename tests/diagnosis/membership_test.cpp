@@ -44,10 +44,7 @@ TEST(DownNodeAdvice, KeepsTheDataWhenItMayBeTheLastCopy) {
 
 TEST(NonVoterAdvice, NamesWhatLetsTheClusterSpareTheVote) {
   ClusterResponse cluster = clusterInZones("aaaa");
-  cluster.level = 6;
   cluster.nodes[3].declinesVote = true;
-  EXPECT_THAT(nonVoterWarning(cluster), HasSubstr("n4 has node.voter = false, but may vote until"));
-  cluster.level = 7;
   EXPECT_EQ(nonVoterWarning(cluster), "");
   cluster.nodes[2].declinesVote = true;
   EXPECT_THAT(nonVoterWarning(cluster), HasSubstr("add a node that may vote, or accept a single voter"));

@@ -8,8 +8,8 @@ class GroupNames : public ZoneTest {
  protected:
   void SetUp() override {
     NodeSpec node = nodeSpec(1);
-    node.version = versionWithLevel("0.3.0", 2);
-    run(CreateCluster{clusterFacts(), node, 2});
+    node.version = versionWithLevel("0.8.0", kOldestLiveLevel);
+    run(CreateCluster{clusterFacts(), node, kOldestLiveLevel});
     run(SetGroup{"mail", 4});
     run(SetGroup{.group = "jobs", .addedTasks = {"Example.org"}});
     for (const char* group : {"mail", "jobs"})

@@ -41,7 +41,7 @@ class ZoneTest : public StateFixture {
  protected:
   void SetUp() override {
     NodeSpec one = nodeSpec(1), two = nodeSpec(2);
-    one.version = two.version = versionWithLevel("0.3.0", 2);
+    one.version = two.version = versionWithLevel("0.8.0", kOldestLiveLevel);
     one.httpAddress = "10.0.0.1:8080";
     one.zone = "rack-7";
     two.httpAddress = "10.0.0.2:8080";

@@ -194,8 +194,7 @@ TEST(Explain, NamesPinsZonesDrainsAndTooFewNodes) {
 TEST(Explain, SaysWhatIsNotKnown) {
   explain::Situation situation = situationIn(ClusterSim({}, 2));
   situation.membership.leader = {};
-  EXPECT_THAT(allWords(explainPartition(situation, PartitionId(0))),
-              AllOf(HasSubstr("needs feature level 2"), HasSubstr("knows no leader")));
+  EXPECT_THAT(allWords(explainPartition(situation, PartitionId(0))), HasSubstr("knows no leader"));
 }
 
 class ExplainGrant : public testing::Test {

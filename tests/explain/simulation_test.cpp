@@ -158,11 +158,6 @@ TEST(WhatIf, ComesToRestWithAHundredNodes) {
     EXPECT_THAT(node.after.copies, testing::AnyOf(30U, 31U)) << node.id;
 }
 
-TEST(WhatIf, WorksBelowEveryFeatureLevel) {
-  const ClusterSim sim({}, 3);
-  EXPECT_EQ(simulate(situationIn(sim), {.add = {{"node-4"}}}).nodes[3].after.copies, 24U);
-}
-
 TEST(WhatIf, RefusesWrongNamesAndTooMany) {
   const explain::Situation situation = situationIn(ClusterSim(newestOptions(), 2));
   const auto expectRefusal = [&](const WhatIf& changes, const char* line) {

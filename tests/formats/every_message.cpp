@@ -90,9 +90,7 @@ std::vector<std::string> everyNewPeerMessage() {
 std::vector<std::string> everyDuty() {
   const auto bytes = [](const Duty& duty) { return DutyRecord::encode({}, duty); };
   const std::string key = "key \u00fc";
-  return {bytes(JoinDuty{{cluster, "orders \u00e9", 4096, 3, 300}, raw("command")}),
-          bytes(JoinDuty()),
-          bytes(JoinDuty{{ClusterId(), "", 0, 0, 0}, {}}),
+  return {bytes(JoinDuty()),
           bytes(AnnounceDuty{raw("command")}),
           bytes(AnnounceDuty()),
           bytes(RemoveDuty{"node-2", RemoveNode::Consent::LoseLastCopies, key, LogIndex(70000)}),

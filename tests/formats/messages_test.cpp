@@ -29,6 +29,20 @@ TEST(Messages, BetweenNodesAreWrittenAsByReleasedVersions) {
   expectIn("duty-results", everyDutyResult());
 }
 
+// The sample also has field 5, which no node sends or reads.
+TEST(Messages, AJoinOfTheLastReleaseIsRead) {
+  const auto written = recordsOf(test::readFile(CLUSTERKIT_FORMATS_DIR "/6be6c345/duties"));
+  fields::NoHead head;
+  Duty duty;
+  ASSERT_TRUE(DutyRecord::decode(written.at(0), head, duty));
+  const JoinDuty& join = std::get<JoinDuty>(duty);
+  EXPECT_EQ(join.cluster, ClusterId(0x1122334455667788));
+  EXPECT_EQ(join.clusterName, "orders \u00e9");
+  EXPECT_EQ(join.partitionCount, 4096U);
+  EXPECT_EQ(join.protocol, 300U);
+  EXPECT_TRUE(join.command.ends_with("command"));
+}
+
 TEST(Messages, BetweenNodesAreReadBack) {
   for (const auto& messages : {everyPeerMessage(), everyNewPeerMessage()})
     for (const std::string& bytes : messages) {

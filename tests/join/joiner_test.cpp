@@ -35,34 +35,6 @@ TEST(Joiner, ASeedThatDripsItsAnswerDoesNotHoldAStop) {
   EXPECT_EQ(stopped.wait_for(3s), std::future_status::ready);
 }
 
-// Such a seed would take a node with any consensus.
-TEST(Joiner, DoesNotAskASeedOfAnEarlierReleaseThatHasOtherPlugins) {
-  std::atomic<bool> asked = false;
-  const AnsweringServer seed([&](const std::string& request) {
-    if (request.starts_with("POST")) asked = true;
-    return httpOk(R"({"node":{"id":"n1","member":"0b"},"role":"leader","cluster":{"id":"112233440002abcd"},
-      "plugins":[{"kind":"consensus","id":"raft"},{"kind":"transport","id":"zmq"},{"kind":"store","id":"sqlite"}]})");
-  });
-  SilentLog log;
-  const PeerClient questions({}, {});
-  Asker self{"127.0.0.1:1", MemberId(7), 1, ClusterId()};
-  self.plugins = {"tls", "paxos"};
-  std::promise<std::string> reason;
-  const Joiner joiner({{seed.address()}, "{}", self, true}, questions, log,
-                      {.joined = [](const JoinAcceptance&) { ADD_FAILURE() << "nobody was joined"; },
-                       .founds = [] { ADD_FAILURE() << "it is no seed itself"; },
-                       .waits =
-                           [&reason, told = false](const std::string& why) mutable {
-                             if (why.starts_with("join") && !std::exchange(told, true)) reason.set_value(why);
-                           }});
-  auto told = reason.get_future();
-  ASSERT_EQ(told.wait_for(60s), std::future_status::ready);
-  EXPECT_EQ(told.get(),
-            "join refused: plugins.transport: this node has 'tls', n1 has 'zmq'; "
-            "plugins.consensus: this node has 'paxos', n1 has 'raft'");
-  EXPECT_FALSE(asked);
-}
-
 TEST(Joiner, SuspectsTheWrongPortWhenASeedDoesNotSpeakHttp) {
   const AnsweringServer seed([](const std::string&) { return std::string("\xff\x01\x7f\r\n\r\n"); });
   const auto result =

@@ -214,9 +214,6 @@ void ApplicationsHandler::failure(Call& call) const {
   const auto state = api_.reader.state();
   const MemberId member = requireNode(*state, call.path[0]).spec.member;
   const bool isClosing = body.flag("closing").value_or(false);
-  if (isClosing && state->level < kClosingStoreLevel)
-    throw RequestError(
-        errorOf(Outcome{OutcomeCode::UpgradeNeeded, {}, 0, "`closing` needs feature level 7"}));
   report(call, ReportStoreFailure{member, parseHex(body, "run"),
                                   isClosing ? StoreState::Running : StoreState::Failing,
                                   body.requiredText("problem")});

@@ -89,10 +89,10 @@ WriteOptions writeOptions(const Call& call) {
   return options;
 }
 
-WriteOptions writeOptionsByRequest(const Call& call, const ClusterState& state) {
+WriteOptions writeOptionsByRequest(const Call& call) {
   WriteOptions options = writeOptions(call);
   const Request& request = call.request;
-  if (options.idempotency && state.level >= 4)
+  if (options.idempotency)
     options.idempotency->request = sha256(std::string(nameOf(request.method)) + ' ' + request.path + '?' +
                                           request.query + ' ' + request.body);
   return options;

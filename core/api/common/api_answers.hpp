@@ -75,9 +75,9 @@ Callback<Outcome> answerLargeWrite(Responder& responder, std::function<Response(
 // From the headers Idempotency-Key (1 to 255 bytes) and X-ClusterKit-Index (the index the client had seen
 // when it first sent the request). Throws RequestError.
 WriteOptions writeOptions(const Call& call);
-// Acts as writeOptions() for a command that depends on the state or on the receiving node. From feature level
-// 4 on, a retry is recognized by its request, even if that results in another command.
-WriteOptions writeOptionsByRequest(const Call& call, const ClusterState& state);
+// Acts as writeOptions() for a command that depends on the state or on the receiving node. A retry is
+// recognized by its request, even if that results in another command.
+WriteOptions writeOptionsByRequest(const Call& call);
 // For what can be repeated without harm, and takes no key.
 inline WriteOptions withoutKey(const Call& call) { return {clusterDeadline(), {}, std::string(call.by)}; }
 

@@ -37,7 +37,6 @@ bool matches(std::string_view pattern, std::string_view path, std::vector<std::s
   return path.empty();
 }
 
-// Released CLIs compare the whole message to detect a node that lacks a route, so no path of theirs gets a hint.
 std::string unknownPathHint(std::string_view path) {
   if (path == "/") return "; the web UI is at /ui/, and /openapi.yaml describes the API";
   if (path == "/v1/cluster") return "; the cluster map is at /cluster";

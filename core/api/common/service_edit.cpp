@@ -2,15 +2,9 @@
 
 #include <algorithm>
 
-#include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit::http {
-
-void requireServices(const ClusterState& state) {
-  requireCluster(state);
-  if (const auto refusal = notYet(state, RegisterService{})) throw RequestError(errorOf(*refusal));
-}
 
 const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& node, const std::string& name,
                                      const std::string& id) {

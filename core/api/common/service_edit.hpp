@@ -8,9 +8,6 @@
 
 namespace clusterkit::http {
 
-// Throws RequestError below the feature level of services, where there are none.
-void requireServices(const ClusterState& state);
-
 // Returns the instance on `node`, or throws RequestError. Another node may have an instance with the same id.
 const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& node, const std::string& name,
                                      const std::string& id);

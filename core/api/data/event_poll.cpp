@@ -24,12 +24,12 @@ std::optional<Response> EventPoll::look() {
   if (stop == EventCursor::Stop::Missing) return historyCut(*state, cursor_.last());
   // Many events that nobody wants to hear are an answer too: the client goes on behind them.
   if (!lines.empty() || stop != EventCursor::Stop::AtEnd) return answer(*state, lines);
-  if (onStall_ == OnStall::AtOnce) requireNotStalled(api_);
+  if (onStall_ == OnStall::Fail) requireNotStalled(api_);
   return std::nullopt;
 }
 
 Response EventPoll::giveUp() {
-  if (onStall_ != OnStall::Never) requireNotStalled(api_);
+  if (onStall_ == OnStall::Fail) requireNotStalled(api_);
   return answer(*api_.reader.state(), {});
 }
 

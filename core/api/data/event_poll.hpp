@@ -12,8 +12,8 @@ namespace clusterkit::http {
 
 class EventPoll final : public LongPoll {
  public:
-  // When the poll fails because the node is stalled and has no events to return.
-  enum class OnStall : std::uint8_t { Never, AtOnce, AtDeadline };
+  // What the poll does if the node is stalled and has no events to return.
+  enum class OnStall : std::uint8_t { Respond, Fail };
 
   EventPoll(const Cluster& api, EventCursor cursor, std::size_t limit, OnStall onStall,
             StreamAuthorization permit)

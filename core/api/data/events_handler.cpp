@@ -17,8 +17,6 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::seconds kDefaultWait{30};
-// Stores that were built with the libraries of 0.3.0 repeat a failed poll without a pause.
-constexpr std::chrono::milliseconds kMaxWaitWhileStalled{250};
 constexpr std::uint64_t kDefaultLimit = 100;
 constexpr std::uint64_t kLargestLimit = 1000;
 
@@ -82,12 +80,7 @@ void EventsHandler::events(Call& call) {
 // A request that does not wait only reads the history, which a stalled node can serve, too.
 void EventsHandler::poll(Call& call, const ClusterState& state, EventCursor cursor, std::size_t limit,
                          Duration wait) {
-  using OnStall = EventPoll::OnStall;
-  OnStall onStall = wait > Duration() ? OnStall::AtOnce : OnStall::Never;
-  if (onStall == OnStall::AtOnce && api_.local.isStalled()) {
-    onStall = OnStall::AtDeadline;
-    wait = std::min<Duration>(wait, kMaxWaitWhileStalled);
-  }
+  const auto onStall = wait > Duration() ? EventPoll::OnStall::Fail : EventPoll::OnStall::Respond;
   call.responder.poll(
       std::chrono::steady_clock::now() + wait,
       std::make_unique<EventPoll>(api_, cursor, limit, onStall, StreamAuthorization(call, state)));

@@ -7,8 +7,6 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr FeatureLevel kClusterWideLevel = 4;
-
 const ServiceRecord* findClusterWide(const ClusterState& state, const std::string& name,
                                      const std::string& id) {
   for (const ServicePointer& instance : instancesElsewhere(state, "", name, id))
@@ -22,7 +20,7 @@ NamedInstance namedInstance(const Cluster& api, const ClusterState& state, const
                             const std::optional<NodeId>& node) {
   NamedInstance named{node.value_or(api.local.node().id), call.path[0], call.path[1]};
   const ServiceRecord* own = findService(state, named.node, named.id);
-  if ((own != nullptr && own->spec.service == named.service) || state.level < kClusterWideLevel) return named;
+  if (own != nullptr && own->spec.service == named.service) return named;
   requireCurrentState(call);
   const ServiceRecord* found =
       findClusterWide(state, named.service, storedId(state, named.service, named.id));

@@ -17,8 +17,6 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr FeatureLevel kForwardedReportsLevel = 4;
-
 // Returns 0 if the request names no run.
 std::uint64_t runIn(const Request& request) {
   const std::string* text = request.headers.find(kRunHeader);
@@ -103,21 +101,19 @@ void registerInstance(const Cluster& api, ServiceApi& services, Call& call) {
   const auto respond = [&api, node = service.node, name, id](const Outcome&) {
     return jsonResponse(instanceJson(*api.reader.state(), node, name, id));
   };
-  proposeWith(api, call, writeOptionsByRequest(call, *state), RegisterService{std::move(service)}, respond);
+  proposeWith(api, call, writeOptionsByRequest(call), RegisterService{std::move(service)}, respond);
 }
 
 void deregisterInstance(const Cluster& api, Call& call) {
   const auto state = api.reader.state();
   const Query query(call.request.query, {"node"});
   requireCurrentOwners(call, *state);
+  requireCluster(*state);
   const auto [node, name, id] = namedInstance(api, *state, call, query.text("node"));
   const ServiceRecord* present = findService(*state, node, id);
   // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
   const std::string* key = call.request.headers.find("Idempotency-Key");
-  if (key == nullptr || present != nullptr) {
-    requireServices(*state);
-    requireInstance(*state, node, name, id);
-  }
+  if (key == nullptr || present != nullptr) requireInstance(*state, node, name, id);
   const auto respond = [node, name, id](const Outcome& outcome) {
     JsonText json;
     json.beginObject().field("service", name).field("id", id).field("node", node);
@@ -126,7 +122,7 @@ void deregisterInstance(const Cluster& api, Call& call) {
   };
   const bool mayMove = present != nullptr && present->clusterWide && !query.has("node") &&
                        state->level >= kMovedDeregistrationLevel;
-  proposeWith(api, call, writeOptionsByRequest(call, *state),
+  proposeWith(api, call, writeOptionsByRequest(call),
               DeregisterService{node, id, mayMove ? name : "", recordedRun(call.request, *state)}, respond);
 }
 
@@ -180,12 +176,9 @@ facade::Callback<CheckStatus> retriedAfterMove(facade::Callback<CheckStatus> don
 void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckStatus status) {
   const Query query(call.request.query, {"check", "note", "node"});
   const auto state = api.reader.state();
-  requireServices(*state);
+  requireCluster(*state);
   const NodeId self = api.local.node().id;
   const auto [node, name, id] = namedInstance(api, *state, call, query.text("node"));
-  if (node != self && state->level < kForwardedReportsLevel)
-    throw RequestError(errorOf(
-        Outcome{OutcomeCode::UpgradeNeeded, {}, 0, "a report for another node needs feature level 4"}));
   const ServiceRecord& service = requireInstance(*state, node, name, id);
   const auto asked = query.text("check");
   if (asked && !hasCheck(service, *asked))

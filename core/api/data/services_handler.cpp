@@ -156,7 +156,7 @@ void ServicesHandler::list(Call& call) const {
   const Query query(call.request.query, {"node"});
   const auto node = query.text("node");
   if (node && node->empty()) refuseRequest("query parameter 'node' must not be empty");
-  requireServices(*cluster_.reader.state());
+  requireCluster(*cluster_.reader.state());
   respondShared(call.responder, cacheKey(call.request), {}, [node](const ClusterState& state) {
     if (node) return servicesOfNodeJson(state, *node);
     JsonText json;
@@ -168,7 +168,7 @@ void ServicesHandler::list(Call& call) const {
 
 void ServicesHandler::show(Call& call) const {
   const Query query(call.request.query, {"passing", "node", "since", "wait"}, {"tag"});
-  requireServices(*cluster_.reader.state());
+  requireCluster(*cluster_.reader.state());
   const std::string& name = call.path[0];
   const auto write = [name, node = query.text("node").value_or(""),
                       wanted = queryOf(query)](const ClusterState& state) {
@@ -195,7 +195,7 @@ void ServicesHandler::show(Call& call) const {
 
 void ServicesHandler::prometheusTargets(Call& call) const {
   const Query query(call.request.query, {"passing"}, {"service", "tag"});
-  requireServices(*cluster_.reader.state());
+  requireCluster(*cluster_.reader.state());
   respondShared(
       call.responder, cacheKey(call.request), {},
       [named = query.all("service"), wanted = queryOf(query)](const ClusterState& state) {

@@ -23,8 +23,7 @@ class PeerSource final : public diagnosis::Source {
   PeerSource(PeerReader reader, std::string address)
       : reader_(std::move(reader)), address_(std::move(address)) {}
 
-  // A node that responds to /v1/status is up. If another request fails, as it does with older versions, that
-  // information is merely unknown.
+  // A node that responds to /v1/status is up. If another request fails, its result is merely unknown.
   ClientAnswer get(const std::string& target) override {
     const auto left = std::max(std::chrono::ceil<std::chrono::milliseconds>(deadline_ - RoundClock::now()),
                                std::chrono::milliseconds(1));

@@ -108,13 +108,7 @@ void showOwners(const Cluster& cluster, Call& call) {
   requireCluster(*state);
   const PartitionId partition = namedPartition(*state, call.path[0]);
   const OwnerHistory* history = state->ownerHistory.find(BigEndianKey(partition));
-  if (history == nullptr)
-    throw RequestError(
-        errorOf(Outcome{OutcomeCode::UpgradeNeeded,
-                        {},
-                        0,
-                        "the history of owners needs feature level 2: see clusterkit upgrade"}));
-  const std::vector<PastOwners> changes = changesIn(*history);
+  const auto changes = history != nullptr ? changesIn(*history) : std::vector<PastOwners>();
   if (changes.empty()) refuseUnknown("the stored history of " + toString(partition) + " is damaged");
   std::size_t first = 0, end = changes.size();
   if (when) {

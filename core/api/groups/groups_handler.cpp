@@ -54,7 +54,6 @@ std::string overlapWarning(const ClusterState& state, const SetGroup& command) {
       startsSplit(state, *group, command))
     return {};
   std::string reason = "removed partitions are still being released";
-  if (state.level < kSplitLevel) reason = "the cluster is below feature level 3";
   if (count % group->partitions != 0)
     reason = std::to_string(count) + " is not a multiple of " + std::to_string(group->partitions);
   return "keys can overlap between workers until all of them use the new count, because " + reason;
@@ -249,12 +248,10 @@ void GroupsHandler::set(Call& call) const {
   SetGroup command = parseGroupSettings(JsonBody(jsonIn(call.request)), name);
   const bool force = query.flag("force");
   if (command.partitions) requireCurrentState(call);
-  const auto before = api_.reader.state();
-  const std::string warning = overlapWarning(*before, command);
-  // Below kSplitLevel, apply accepts any count, and does not know `force`.
-  command.force = before->level >= kSplitLevel && (force || !warning.empty());
+  const std::string warning = overlapWarning(*api_.reader.state(), command);
+  command.force = force || !warning.empty();
   proposeWith(
-      api_, call, writeOptionsByRequest(call, *before), std::move(command),
+      api_, call, writeOptionsByRequest(call), std::move(command),
       [this, name, warning](const Outcome& outcome) {
         const auto state = api_.reader.state();
         JsonText json;

@@ -13,7 +13,6 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cluster/apply/groups/worker_report.hpp"
-#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -52,17 +51,6 @@ ReportWorker parseReport(const JsonBody& body, const std::vector<std::string>& p
   report.maxPartitions = parseCount(body, "max_partitions").value_or(0);
   report.needsGroup = body.flag("create") == false;
   return report;
-}
-
-// An older leader would silently skip the newer fields. Only a limit is worth a refusal.
-void limitReportToLevel(Call& call, const ClusterState& state, ReportWorker& report) {
-  if (state.level >= kWorkerHealthLevel) return;
-  report.failed.clear();
-  if (std::exchange(report.needsGroup, false)) report.partitions.reset();
-  if (report.maxPartitions == 0) return;
-  requireCluster(state);
-  requireCurrentState(call);
-  if (const auto refusal = notYet(state, report)) throw RequestError(errorOf(*refusal));
 }
 
 std::vector<PartitionLoad> parseLoads(const JsonBody& body) {
@@ -139,7 +127,7 @@ Response workerResponse(const std::string& id, std::string_view status, const Ou
   return jsonResponse(json.endObject().take());
 }
 
-// Older nodes need the released wording of this refusal, so it is improved here and not in apply.
+// The replay of old logs needs the released wording of this refusal, so it is improved here and not in apply.
 Outcome withCreationHint(Outcome refusal) {
   constexpr std::size_t kLength = released_messages::kGroupCreationHint.size();
   if (released_messages::kindOf(refusal.message) == released_messages::Kind::GroupNotCreated)
@@ -196,7 +184,6 @@ void WorkersHandler::renew(Call& call) const {
                        body.number("version")};
   // A worker that polls without `wait` has no use for the version, and may always send the default.
   if (duty.version == 0U && call.request.query.empty()) duty.version.reset();
-  limitReportToLevel(call, *api_.reader.state(), duty.report);
   if (joinsOrRedefines(*api_.reader.state(), duty.report)) limits_.countJoin(call.request.remoteAddress);
   auto renewed = [this, came, wait, run = ReportWorker{call.path[0], call.path[1], duty.report.run},
                   version = LogIndex(body.number("version").value_or(0)),

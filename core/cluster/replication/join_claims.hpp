@@ -13,8 +13,6 @@ struct JoinClaims {
   std::optional<ClusterId> cluster;
   std::optional<std::string> clusterName;
   std::optional<std::uint32_t> partitionCount;
-  std::optional<std::uint32_t>
-      replicationFactor;  // of version 0.1.0; nobody checks it any more: it can change
   std::optional<std::uint32_t> protocol;
   // Of a member that comes back: under which number its data folder ran before this start. Who ran later elsewhere has
   // promised what this folder does not know.

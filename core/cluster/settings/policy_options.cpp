@@ -1,6 +1,6 @@
 #include "cluster/settings/policy_options.hpp"
 
-#include "cluster/codec/upgrade.hpp"
+#include "cluster/model/state.hpp"
 #include "cluster/settings/option_members.hpp"
 
 namespace clusterkit {
@@ -31,7 +31,6 @@ RebalancePolicy limitedToLevel(RebalancePolicy policy, FeatureLevel level) {
 
 std::optional<Outcome> whyNoPolicy(const ClusterState& state) {
   if (state.rebalancePolicy) return std::nullopt;
-  if (auto refusal = notYet(state, SetRebalancePolicy())) return refusal;
   return Outcome{
       OutcomeCode::RebalanceRunning,
       {},

@@ -28,8 +28,8 @@ constexpr const char* kDerivedFields =
 
 [[noreturn]] void refuseCheck(const std::string& why) { http::refuseRequest("Invalid check: " + why); }
 
-std::uint32_t parseCount(const RequestFields& fields, std::string_view name, IgnoredFields& ignored) {
-  if (!ignored.takes(fields, name)) return 0;
+std::uint32_t parseCount(const RequestFields& fields, std::string_view name) {
+  if (!fields.isSet(name)) return 0;
   return static_cast<std::uint32_t>(
       std::min<std::uint64_t>(fields.number(name).value_or(0), std::numeric_limits<std::uint32_t>::max()));
 }
@@ -39,12 +39,12 @@ void readCertificate(const RequestFields& fields, CheckSpec& spec) {
   spec.serverName = fields.text("TLSServerName");
 }
 
-void readHttp(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
+void readHttp(const RequestFields& fields, CheckSpec& spec) {
   spec.kind = CheckKind::Http;
   spec.target = fields.text("HTTP");
   spec.method = fields.text("Method");
   spec.body = fields.text("Body");
-  spec.noRedirects = ignored.takes(fields, "DisableRedirects") && fields.flag("DisableRedirects");
+  spec.noRedirects = fields.isSet("DisableRedirects") && fields.flag("DisableRedirects");
   readCertificate(fields, spec);
   const JsonBody headers = fields.map("Header");
   for (const std::string& name : headers.names()) {
@@ -55,10 +55,9 @@ void readHttp(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignor
 }
 
 // `name` is "TCP" or "GRPC".
-void readConnection(const RequestFields& fields, const std::string& name, CheckSpec& spec,
-                    IgnoredFields& ignored) {
+void readConnection(const RequestFields& fields, const std::string& name, CheckSpec& spec) {
   spec.target = fields.text(name);
-  spec.tls = ignored.takes(fields, name + "UseTLS") && fields.flag(name + "UseTLS");
+  spec.tls = fields.isSet(name + "UseTLS") && fields.flag(name + "UseTLS");
   if (spec.tls) readCertificate(fields, spec);
 }
 
@@ -79,7 +78,7 @@ void takeProgram(std::vector<std::string> words, CheckSpec& spec) {
 }
 
 // Returns false if the check names nothing to probe.
-bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
+bool readTarget(const RequestFields& fields, CheckSpec& spec) {
   for (const char* kind : {"UDP", "DockerContainerID", "AliasNode", "AliasService", "H2PING", "OSService"})
     if (fields.isSet(kind))
       refuseCheck(std::string(kind) + " is not supported; use TTL, HTTP, TCP, GRPC or Args");
@@ -87,14 +86,13 @@ bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ign
   const int targets = fields.isSet("HTTP") + fields.isSet("TCP") + fields.isSet("GRPC") + !program.empty();
   if (targets > 1) refuseCheck("it may have only one of HTTP, TCP, GRPC and Args");
   if (fields.isSet("HTTP")) {
-    readHttp(fields, spec, ignored);
+    readHttp(fields, spec);
   } else if (fields.isSet("TCP")) {
     spec.kind = CheckKind::Tcp;
-    readConnection(fields, "TCP", spec, ignored);
+    readConnection(fields, "TCP", spec);
   } else if (fields.isSet("GRPC")) {
-    ignored.requireUpgrade("a gRPC check");
     spec.kind = CheckKind::Grpc;
-    readConnection(fields, "GRPC", spec, ignored);
+    readConnection(fields, "GRPC", spec);
   } else if (!program.empty()) {
     takeProgram(std::move(program), spec);
   }
@@ -102,10 +100,10 @@ bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ign
 }
 
 // The thresholds apply only to probes. A report changes the status at once, as in Consul.
-void readCounts(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
-  spec.successesBeforePassing = parseCount(fields, "SuccessBeforePassing", ignored);
-  spec.failuresBeforeWarning = parseCount(fields, "FailuresBeforeWarning", ignored);
-  spec.failuresBeforeCritical = parseCount(fields, "FailuresBeforeCritical", ignored);
+void readCounts(const RequestFields& fields, CheckSpec& spec) {
+  spec.successesBeforePassing = parseCount(fields, "SuccessBeforePassing");
+  spec.failuresBeforeWarning = parseCount(fields, "FailuresBeforeWarning");
+  spec.failuresBeforeCritical = parseCount(fields, "FailuresBeforeCritical");
   if (spec.failuresBeforeWarning > std::max(spec.failuresBeforeCritical, 1U))
     refuseCheck("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
 }
@@ -117,16 +115,16 @@ Duration timeOr(const RequestFields& fields, std::string_view name, Duration fal
 }
 
 // The interval stays zero for a check without a target and without TTL, and for a probe without Interval.
-void readProbe(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
+void readProbe(const RequestFields& fields, CheckSpec& spec) {
   spec.interval = timeOr(fields, "TTL", {}, kMinInterval);
-  if (readTarget(fields, spec, ignored)) {
+  if (readTarget(fields, spec)) {
     if (spec.interval != Duration{}) refuseCheck("Interval and TTL cannot both be specified");
     spec.interval = timeOr(fields, "Interval", {}, kMinInterval);
     spec.timeout = timeOr(fields, "Timeout", kCheckTimeout, kMinInterval);
-    readCounts(fields, spec, ignored);
+    readCounts(fields, spec);
   }
   spec.deregisterAfter = timeOr(fields, "DeregisterCriticalServiceAfter", {}, kMinRemoval);
-  const std::uint32_t outputBytes = parseCount(fields, "OutputMaxSize", ignored);
+  const std::uint32_t outputBytes = parseCount(fields, "OutputMaxSize");
   spec.outputBytes = outputBytes < kMaxCheckOutput ? outputBytes : 0;  // it can only lower the limit
 }
 
@@ -154,7 +152,7 @@ std::optional<CheckStatus> parseStatus(const RequestFields& fields) {
 ServiceCheck parseAgentCheck(const RequestFields& fields, const std::string& defaultId,
                              IgnoredFields& ignored) {
   ServiceCheck check = parseNamedCheck(fields, defaultId);
-  readProbe(fields, check.spec, ignored);
+  readProbe(fields, check.spec);
   ignored.refuseOthers(fields, std::string(kProbeFields) + " CheckID ID Name Notes Status ServiceID Token");
   if (check.spec.interval != Duration{}) return check;
   refuseCheck(check.spec.kind == CheckKind::Ttl
@@ -165,17 +163,16 @@ ServiceCheck parseAgentCheck(const RequestFields& fields, const std::string& def
 ServiceCheck parseReportedCheck(const RequestFields& fields, IgnoredFields& ignored) {
   for (const char* probe : {"TTL", "HTTP", "TCP", "GRPC", "Args", "ScriptArgs", "Script"})
     if (fields.isSet(probe))
-      ignored.refuse(probe, "Request decode failed: " + unknownField(probe) + "; it belongs into Definition");
+      http::refuseRequest("Request decode failed: " + unknownField(probe) + "; it belongs into Definition");
   ignored.refuseOthers(
       fields, std::string("Node CheckID ID Name Notes Status Output ServiceID Definition") + kDerivedFields);
   ServiceCheck check = parseNamedCheck(fields, fields.text("Name"));
   CheckSpec& spec = check.spec;
-  if (const auto definition =
-          ignored.takes(fields, "Definition") ? fields.object("Definition") : std::nullopt) {
+  if (const auto definition = fields.isSet("Definition") ? fields.object("Definition") : std::nullopt) {
     // Older Go clients send each duration in two fields.
     definition->refuseMeaningful(std::string(kProbeFields) +
                                  " IntervalDuration TimeoutDuration DeregisterCriticalServiceAfterDuration");
-    readProbe(*definition, spec, ignored);
+    readProbe(*definition, spec);
     if (spec.kind != CheckKind::Ttl && spec.interval == Duration{}) spec.interval = kCheckInterval;
   }
   check.output = cutUtf8(fields.text("Output"), spec.outputBytes != 0 ? spec.outputBytes : kMaxCheckOutput);

@@ -1,7 +1,5 @@
-// Handles fields of a registration that cannot take effect. From feature level 2 on, they are refused. Below
-// that level, the older nodes of the cluster accept the registration and ignore the field. A program that
-// starts during an upgrade must not fail because its node is a newer one. So this node ignores the field,
-// too, and logs that.
+// Handles the unknown fields of a registration. Those that would change something are refused. The others are
+// ignored, because clients rely on that, and the node logs them.
 #pragma once
 
 #include <functional>
@@ -12,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/fields/feature_level.hpp"
 #include "consul/wire/request_fields.hpp"
 
 namespace clusterkit::consul {
@@ -20,28 +17,13 @@ namespace clusterkit::consul {
 // Collects the ignored fields of one request. It is not thread-safe.
 class IgnoredFields {
  public:
-  explicit IgnoredFields(FeatureLevel level) : level_(level), upgraded_(level >= 2) {}
-
-  // Handles a field that no version supports. From feature level 2 on, it throws RequestError 400 with
-  // `refusal`.
-  void refuse(const std::string& field, const std::string& refusal);
-  // Handles the fields that are set and not in `known`. From feature level 2 on, it throws JsonError for
-  // those that RequestFields::refuseMeaningful() refuses. The others are only recorded.
+  // Handles the fields that are set and not in `known`. Throws JsonError for those that
+  // RequestFields::refuseMeaningful() refuses, and records the others.
   void refuseOthers(const RequestFields& fields, std::string_view known);
-  // Tells whether to read a field that takes effect from feature level 2 on. Below that level, a field that
-  // is set is recorded as ignored.
-  bool takes(const RequestFields& fields, std::string_view name);
-  // Throws RequestError 500 below feature level 2, because older nodes refuse `what`, too.
-  void requireUpgrade(const std::string& what) const;
 
-  FeatureLevel level() const { return level_; }
   const std::vector<std::string>& names() const { return names_; }
 
  private:
-  void add(std::string_view name);
-
-  const FeatureLevel level_;
-  const bool upgraded_;
   std::vector<std::string> names_;  // only the first few
 };
 

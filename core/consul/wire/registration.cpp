@@ -48,10 +48,10 @@ std::vector<TaggedAddress> parseTaggedAddresses(const JsonBody& byTag) {
 }
 
 // Without a mesh, such a service would be reached in plain text, or not at all.
-void refuseMesh(const RequestFields& fields, IgnoredFields& ignored) {
-  const auto refuse = [&ignored](const std::string& field) {
-    ignored.refuse(field,
-                   "Connect must be enabled in order to use " + field + ", and ClusterKit has no Connect");
+void refuseMesh(const RequestFields& fields) {
+  const auto refuse = [](const std::string& field) {
+    http::refuseRequest("Connect must be enabled in order to use " + field +
+                        ", and ClusterKit has no Connect");
   };
   if (fields.isSet("Kind") && fields.text("Kind") != "typical") refuse("Kind");
   if (fields.isSet("Proxy")) refuse("Proxy");
@@ -67,8 +67,8 @@ void readChecks(const RequestFields& fields, ServiceRecord& service, IgnoredFiel
     checks.insert(checks.begin(), *std::move(one));
   for (std::size_t i = 0; i < checks.size(); ++i) {
     if (const std::string of = checks[i].text("ServiceID"); !of.empty() && of != id)
-      ignored.refuse("ServiceID",
-                     "Invalid check: it is inside service " + inQuotes(id) + ", and names " + inQuotes(of));
+      http::refuseRequest("Invalid check: it is inside service " + inQuotes(id) + ", and names " +
+                          inQuotes(of));
     service.checks.push_back(parseAgentCheck(checks[i], defaultCheckId(id, i, checks.size()), ignored));
   }
 }
@@ -83,7 +83,7 @@ void requireChangeable(const ServiceRecord& service, std::string_view check) {
 
 ServiceRecord parseAgentService(const RequestFields& fields, const NodeId& node, IgnoredFields& ignored) {
   ignored.refuseOthers(fields, kServiceFields);
-  refuseMesh(fields, ignored);
+  refuseMesh(fields);
   ServiceRecord service;
   service.node = node;
   ServiceSpec& spec = service.spec;
@@ -97,12 +97,10 @@ ServiceRecord parseAgentService(const RequestFields& fields, const NodeId& node,
   http::clearWildcardAddress(service);
   spec.port = parsePort(fields);
   spec.tags = fields.texts("Tags");
-  if (hasWideTags(spec))
-    ignored.requireUpgrade("a service with more than 64 tags, or a tag above 1024 bytes,");
   spec.meta = fields.map("Meta").textMap();
   service.enableTagOverride = fields.flag("EnableTagOverride");
   if (const auto weights = fields.object("Weights")) readWeights(*weights, service, ignored);
-  if (ignored.takes(fields, "TaggedAddresses"))
+  if (fields.isSet("TaggedAddresses"))
     service.taggedAddresses = parseTaggedAddresses(fields.map("TaggedAddresses"));
   readChecks(fields, service, ignored);
   return service;

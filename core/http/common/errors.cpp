@@ -22,7 +22,6 @@ constexpr Row kRows[] = {
     {ErrorCode::quotaExceeded, 409, "quota_exceeded"},
     {ErrorCode::lockDelayed, 409, "lock_delayed"},
     {ErrorCode::gone, 410, "gone"},
-    {ErrorCode::lengthRequired, 411, "length_required"},
     {ErrorCode::tooLarge, 413, "too_large"},
     {ErrorCode::targetTooLong, 414, "target_too_long"},
     {ErrorCode::unsupportedMediaType, 415, "unsupported_media_type"},

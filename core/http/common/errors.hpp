@@ -22,7 +22,6 @@ enum class ErrorCode : std::uint8_t {
   quotaExceeded,     // 409: over a documented total limit
   lockDelayed,       // 409, with Retry-After: nobody gets the lock yet
   gone,              // 410: history was cut
-  lengthRequired,    // 411
   tooLarge,          // 413
   targetTooLong,     // 414
   unsupportedMediaType,  // 415

@@ -39,7 +39,7 @@ std::shared_ptr<const CheckSpec> specToRun(const ClusterState& state, const Serv
 
 CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& service,
                              const ServiceCheck& check) {
-  const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
+  const bool explained = !check.output.empty() && check.output != kNoResultYet;
   std::optional<Duration> unconfirmedFor;
   if (const auto since = movedSince(*service, check.spec.id))
     unconfirmedFor = std::max<Duration>(state.lastStamp - *since, 0s);
@@ -102,7 +102,7 @@ CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, co
 void CheckReporter::configure(ConfiguredServices configured) {
   configured_ = std::move(configured);
   runner_.limit(configured_.rules, configured_.otherFiles);
-  registeredAt_.reset();
+  registered_ = false;
   changed();
 }
 
@@ -121,10 +121,6 @@ void CheckReporter::follow() {
   const bool present = node != nullptr && node->spec.boot == self_.boot;
   const bool begins = present && !std::exchange(begun_, true);
   const LogIndex beganAt = self_.beganAt.value_or(state->topologyIndex);
-  // Below feature level 2, the previous run may have been an older version, which saves no reports. An
-  // operator also cannot disable redirects there.
-  const bool resumes = begins && state->level >= 2;
-  runner_.keepToServers(state->level < 2);
   bool ttlsChanged = false;
   std::vector<ChangedService> changes = serviceChanges(services_, state->services, self_.node);
   // Removals come first, because a check may have moved to another service.
@@ -135,7 +131,7 @@ void CheckReporter::follow() {
       return hasCheck(*service, check.spec.id);
     };
     if ((!after || !std::ranges::all_of(before->checks, stays)) && std::exchange(wasRefused_, false))
-      registeredAt_.reset();
+      registered_ = false;
     for (const ServiceCheck& check : before->checks)
       if (!after || !hasCheck(*after, check.spec.id) || (present && !begins && wasReset(check, *after)))
         runner_.remove(check.spec.id);
@@ -146,7 +142,7 @@ void CheckReporter::follow() {
     if (!service) continue;
     for (const ServiceCheck& check : service->checks) {
       CheckSchedule::Known known = knownOf(*state, service, check);
-      if (resumes && hasTimeToLive(check) && check.changedAt <= beganAt)
+      if (begins && hasTimeToLive(check) && check.changedAt <= beganAt)
         known.resumed = reports_.resume(check);
       ttlsChanged = ttlsChanged || hasTimeToLive(check);
       runner_.put(known);
@@ -163,24 +159,14 @@ void CheckReporter::follow() {
 // When the cluster knows this run of the node, it also has the configured services. Only their checks are
 // missing.
 void CheckReporter::registerConfigured(const ClusterState& state) {
-  if (std::exchange(registeredAt_, state.level) == state.level) return;
+  if (std::exchange(registered_, true)) return;
   awaitsCheckIds_ = false;
   for (const ServiceRecord& wanted : configured_.services) {
     const ServiceRecord service = withoutHeldChecks(state, configured_, wanted);
     awaitsCheckIds_ = awaitsCheckIds_ || service.checks != wanted.checks;
     const ServiceRecord* present = findService(state, self_.node, service.spec.id);
     if (present != nullptr) reportInitialStatuses(*present, service);
-    if (present != nullptr && sameDefinition(*present, service)) continue;
-    if (state.level == 0 && service.checks.empty() && !differsInWeightsOrFlags(service, {})) continue;
-    const std::string reason = whyNotYet(state, service);
-    if (reason.empty()) {
-      registerOne(service);
-      continue;
-    }
-    log_.warn("service_not_registered", {{"service", service.spec.id}, {"reason", reason}});
-    const auto has = [present](const ServiceCheck& check) { return hasCheck(*present, check.spec.id); };
-    const bool isChecked = present != nullptr && std::ranges::all_of(service.checks, has);
-    if (state.level > 0 && !isChecked) registerOne(withStandIns(service, reason));
+    if (present == nullptr || !sameDefinition(*present, service)) registerOne(service);
   }
 }
 
@@ -210,7 +196,7 @@ void CheckReporter::registerOne(ServiceRecord service) {
       wasRefused_ = true;  // It would be refused again until something is removed.
       return;
     }
-    registeredAt_.reset();
+    registered_ = false;
     tryAgain();
   });
 }

@@ -81,9 +81,7 @@ class CheckReporter {
   bool verified_ = false;                   // The followed service has passed a check in this run.
   bool awaitsCheckIds_ = false;  // A check moves between two services, and needs another registration.
   bool wasRefused_ = false;      // The cluster has refused the registration of a configured service.
-  // The configured services have been proposed, as far as this feature level allows. Unset means that they
-  // must be proposed.
-  std::optional<FeatureLevel> registeredAt_;
+  bool registered_ = false;      // The configured services have been proposed.
   std::vector<SetCheckStatuses::Change> statusesInFlight_;  // This is the one proposal in flight, or empty.
   std::vector<Waiting> waiting_;
   MonotonicTime nextStatusesAt_{};  // The next proposal of statuses must not begin earlier.

@@ -1,5 +1,4 @@
-// The services of this node's configuration, and what the cluster's feature level allows of them. The
-// functions are pure.
+// The services of this node's configuration. The functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -30,14 +29,5 @@ ServiceRecord withoutHeldChecks(const ClusterState& state, const ConfiguredServi
 // Returns whether the stored check only stands for one that its node has yet to register, or that has never
 // had a report and never expires.
 bool isPendingCheck(const ServiceCheck& check);
-
-// Returns a refusal if a check's URL has credentials and the feature level is below 2, where nodes would show
-// the password. Otherwise returns an empty string.
-std::string whyNoLoginYet(const ClusterState& state, const ServiceRecord& service);
-// Returns why the feature level does not allow the service with its checks, or an empty string if it does.
-std::string whyNotYet(const ClusterState& state, const ServiceRecord& service);
-// Replaces each check by one that stays critical with `reason` as its output, so that the unchecked service
-// does not count as healthy.
-ServiceRecord withStandIns(ServiceRecord service, const std::string& reason);
 
 }  // namespace clusterkit

@@ -71,7 +71,7 @@ void ServerWatch::selectServers() {
 
 void ServerWatch::probeServers() {
   if (servers_.empty() || loop_.descriptors() == nullptr) return;
-  const ProbeTools tools{loop_, *loop_.descriptors(), names_, scripts_, targets_, {}, CheckPace::Quick, true};
+  const ProbeTools tools{loop_, *loop_.descriptors(), names_, scripts_, targets_, {}, CheckPace::Quick};
   for (auto& [node, server] : servers_) {
     if (std::exchange(server.connecting, true)) continue;
     CheckSpec check;

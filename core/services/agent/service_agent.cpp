@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/codec/upgrade.hpp"
 #include "services/agent/service_changes.hpp"
 #include "services/spec/check_origin.hpp"
 
@@ -40,6 +41,7 @@ void ServiceAgent::stop() {
 
 void ServiceAgent::configure(ConfiguredServices configured) {
   configured_.publish(std::make_unique<const ConfiguredServices>(configured));
+  if (isMigrating(coordinator_.current())) return;
   if (!thread_ && lacksConfigured(coordinator_.current())) begin();
   if (!thread_) return follow(coordinator_.current());
   thread_->loop().post([this, configured = std::move(configured)]() mutable {
@@ -57,7 +59,7 @@ std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
     if (refusal.empty() && namesForbiddenLoopback(check.spec, rules)) refusal = kLoopbackRefusal;
     if (!refusal.empty()) return "check " + check.spec.id + ": " + refusal;
   }
-  return whyNoLoginYet(*coordinator_.state(), service);
+  return {};
 }
 
 void ServiceAgent::reportCheck(facade::CheckReport report, MonotonicTime deadline,
@@ -115,6 +117,7 @@ std::optional<SetCheckStatuses::Change> ServiceAgent::lastReport(const std::stri
 }
 
 void ServiceAgent::onState(const ClusterState& state, Events) {
+  if (isMigrating(state)) return;
   const NodeRecord* node = state.findNode(self_.member);
   const bool present = node != nullptr && node->spec.boot == self_.boot;
   const bool began = present && !beganAt_;
@@ -157,7 +160,7 @@ bool ServiceAgent::needsRegistration(const ClusterState& state) const {
 // Returns true if a configured service has been deregistered. A reload registers it again.
 bool ServiceAgent::lacksConfigured(const ClusterState& state) const {
   const auto configured = configured_.read();
-  return state.level > 0 && std::ranges::any_of(configured->services, [&state](const ServiceRecord& service) {
+  return state.exists() && std::ranges::any_of(configured->services, [&state](const ServiceRecord& service) {
            return findService(state, service.node, service.spec.id) == nullptr;
          });
 }

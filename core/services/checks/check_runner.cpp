@@ -87,8 +87,8 @@ void CheckRunner::start(const CheckSchedule::Run& run) {
     look();
   };
   const bool isOwnHost = run.configured && std::ranges::count(rules_.ownHostChecks, run.check) > 0;
-  const ProbeTools tools{loop_,    *loop_.descriptors(), names_,   scripts_, targets_, rules_.authorities,
-                         run.pace, keepsToServers_,      isOwnHost};
+  const ProbeTools tools{loop_,    *loop_.descriptors(), names_,   scripts_,
+                         targets_, rules_.authorities,   run.pace, isOwnHost};
   probes_[run.check] = run.spec.kind == CheckKind::Script ? startScriptProbe(tools, run.spec, done)
                                                           : startSocketProbe(tools, run.spec, done);
 }

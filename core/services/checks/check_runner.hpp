@@ -30,8 +30,6 @@ class CheckRunner {
   // Sets the rules and limits for runs that start from now on. Checks leave `otherFiles` descriptors to the
   // rest of the process, but at most half of the process's limit.
   void limit(const CheckRules& rules, std::uint64_t otherFiles);
-  // If `keep` is true, a redirect to another server makes an HTTP check critical.
-  void keepToServers(bool keep) { keepsToServers_ = keep; }
   // Adds or updates a check. If its definition has changed, a run in progress is cancelled.
   void put(const CheckSchedule::Known& check);
   void remove(const std::string& check);
@@ -58,7 +56,7 @@ class CheckRunner {
   std::vector<std::unique_ptr<CheckProbe>> ended_;  // Finished probes are kept until the end of the turn.
   LoopTimer timer_;
   std::optional<MonotonicTime> warnedAt_;
-  bool looking_ = false, keepsToServers_ = false;
+  bool looking_ = false;
   Lifetime lifetime_;
 };
 

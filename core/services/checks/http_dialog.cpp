@@ -65,8 +65,8 @@ std::vector<std::string> secretsOfHeader(const std::string& name, const std::str
 
 }  // namespace
 
-HttpDialog::HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToServer)
-    : check_(std::move(check)), url_(target.url), keepsToServer_(keepsToServer) {
+HttpDialog::HttpDialog(CheckSpec check, const HttpTarget& target)
+    : check_(std::move(check)), url_(target.url) {
   if (check_.method.empty()) check_.method = "GET";
   if (target.login)
     secrets_ = {toBase64(target.login->user + ":" + target.login->password), target.login->password};
@@ -125,7 +125,6 @@ CheckDialog::Step HttpDialog::follow(const std::string& location) {
   if (!sameHost) check_.serverName.clear();
   // Any header and any body may be a credential.
   if (!sameHost || to->secure != url_.secure || to->server.port != url_.server.port) {
-    if (keepsToServer_) return refuse("below feature level 2 a check follows no redirect to another server");
     if (!check_.body.empty()) return refuse("a check sends its body to no other server");
     check_.headers.clear();
   }

@@ -15,8 +15,7 @@ namespace clusterkit {
 
 class HttpDialog final : public CheckDialog {
  public:
-  // If `keepsToServer` is true, a redirect to another server makes the check critical.
-  HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToServer = false);
+  HttpDialog(CheckSpec check, const HttpTarget& target);
 
   CheckPeer peer() const override { return {url_.server, url_.secure, check_.serverName, "http/1.1"}; }
   std::string takeBytesToSend() override { return std::exchange(request_, {}); }
@@ -31,7 +30,6 @@ class HttpDialog final : public CheckDialog {
 
   CheckSpec check_;  // Method, headers, body and server name are those of the current request.
   Url url_;
-  const bool keepsToServer_;
   // A server may echo these credentials, so they are masked in the output.
   std::vector<std::string> secrets_;
   std::string request_;

@@ -32,7 +32,6 @@ struct ProbeTools {
   std::shared_ptr<const TargetRules> targets;
   std::string authorities;  // This PEM file has the CAs for servers with TLS. Empty means the system's CAs.
   CheckPace pace;           // This is the pace of the check that is run.
-  bool keepsToServer;       // If this is true, a redirect to another server is refused.
   bool isOwnHost = false;   // See CheckRules::ownHostChecks.
 };
 

@@ -38,11 +38,11 @@ net::SocketAddress loopbackAt(std::uint16_t port) {
 }
 
 // Returns null for a TCP check. Throws std::runtime_error if the dialog cannot be created.
-std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check, bool keepsToServer) {
+std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check) {
   if (check.kind == CheckKind::Tcp) return nullptr;
   if (check.kind == CheckKind::Http) {
     if (const auto target = parseHttpTarget(check.target))
-      return std::make_unique<HttpDialog>(check, *target, keepsToServer);
+      return std::make_unique<HttpDialog>(check, *target);
   } else if (const auto target = parseGrpcTarget(check.target)) {
     return grpcDialog(check, *target);
   }
@@ -82,7 +82,7 @@ class SocketProbe final : public CheckProbe {
 
   void begin() {
     try {
-      dialog_ = dialogOf(check_, tools_.keepsToServer);
+      dialog_ = dialogOf(check_);
     } catch (const std::runtime_error& error) {
       return cannotSetUp(error);
     }

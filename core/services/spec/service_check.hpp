@@ -24,8 +24,9 @@ enum class CheckKind : std::uint8_t {
   Grpc = 5,    // gRPC's health service says SERVING
 };
 std::string_view toString(CheckKind kind);
+inline constexpr std::uint32_t kGrpcCheckLevel = 2;
 // Returns the feature level that checks of this kind need.
-constexpr std::uint32_t sinceLevel(CheckKind kind) { return kind == CheckKind::Grpc ? 2 : 0; }
+constexpr std::uint32_t sinceLevel(CheckKind kind) { return kind == CheckKind::Grpc ? kGrpcCheckLevel : 0; }
 
 // A worse status has a higher value.
 enum class CheckStatus : std::uint8_t { Passing = 1, Warning = 2, Critical = 3 };

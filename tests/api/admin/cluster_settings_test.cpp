@@ -54,12 +54,5 @@ TEST_F(ClusterSettingsApi, AChangeMayNameTheVersionItIsBasedOn) {
   expectError(patch(R"({"max_voters":7})", "?cas=0"), 409, "version_conflict", "not_applied");
 }
 
-TEST_F(ApiTest, SettingsOfTheClusterAreShownBelowFeatureLevel1AndNotChanged) {
-  EXPECT_EQ(get(kClusterSettings).status, 200);
-  const RawResponse refused = request("PATCH", kClusterSettings, R"({"max_voters":3})");
-  expectError(refused, 409, "upgrade_needed", "not_applied");
-  EXPECT_THAT(refused.body, HasSubstr("upgrade or remove node-1"));
-}
-
 }  // namespace
 }  // namespace clusterkit::http::test

@@ -43,17 +43,9 @@ TEST_F(RebalanceSettingsApi, AreShownAndChangedByTheirNamesInTheConfiguration) {
 }
 
 TEST_F(ApiTest, SettingsCanBeWrittenBackAsTheyWereReadDuringAnUpgrade) {
-  for (const std::uint64_t number : {1U, 2U, 3U}) {
-    NodeSpec spec = specOf(number);
-    spec.version = versionWithLevel("0.2.0", 1);
-    cluster_.apply(UpdateNode{spec});
-  }
-  cluster_.apply(RaiseLevel{1});
   cluster_.apply(SetRebalancePolicy{});
   EXPECT_THAT(request("PATCH", kPath, R"({"grace":"30s","even_after":"0s"})").body,
               HasSubstr(R"("grace":"30s")"));
-  expectError(request("PATCH", kPath, R"({"grace":"30s","even_after":"1m"})"), 409, "upgrade_needed",
-              "not_applied");
 }
 
 TEST_F(RebalanceSettingsApi, WhatIsWrongIsNamedWithWhatIsAllowed) {
@@ -98,11 +90,6 @@ TEST_F(RebalanceSettingsApi, HandoffIsNotChangedUnderARebalance) {
   expectError(refused, 409, "rebalance_running", "not_applied");
   EXPECT_THAT(refused.body, HasSubstr("wait for its end, or cancel it"));
   EXPECT_EQ(patch(R"({"grace":"30s"})").status, 200);
-}
-
-TEST_F(ApiTest, SettingsOfRebalancingNeedFeatureLevel1) {
-  expectError(get(kPath), 409, "upgrade_needed", "n/a");
-  expectError(request("PATCH", kPath, R"({"grace":"30s"})"), 409, "upgrade_needed", "not_applied");
 }
 
 TEST_F(LonelyApiTest, ANodeWithoutAClusterHasNoSettings) { expectError(get(kPath), 503, "not_ready", "n/a"); }

@@ -170,7 +170,6 @@ TEST_F(LimitedTokens, HaveNoPermissionsOnceTheyAreRevokedEvenWithoutAuthenticati
 }
 
 TEST_F(ApiTest, RefusesAPermissionThatNamesAServiceBelowFeatureLevel8) {
-  cluster_.upgrade(kServicePrefixLevel - 1);
   const RawResponse refused = put("/v1/tokens/web", R"({"rules":["services:web=write"]})");
   expectError(refused, 409, "upgrade_needed", "not_applied");
   EXPECT_THAT(refused.body, HasSubstr("needs feature level 8"));

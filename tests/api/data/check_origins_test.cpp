@@ -24,7 +24,6 @@ class CheckOrigins : public ApiTest {
 };
 
 TEST_F(CheckOrigins, AreNotReplicatedUntilTheUpgradeIsFinished) {
-  cluster_.upgrade(kCheckOriginLevel - 1);
   EXPECT_EQ(registered("node-1", kAsRemote).origin, "");
   cluster_.upgrade();
   EXPECT_EQ(registered("node-1", kAsRemote).origin, kRemoteOrigin);

@@ -19,7 +19,6 @@ TEST_F(ApiTest, APinIsShownWithItsPartitionUntilItIsLifted) {
 }
 
 TEST_F(ApiTest, APinThatCannotBeIsRefused) {
-  expectError(put("/v1/partitions/1/pin", R"({"node":"node-3"})"), 409, "upgrade_needed", "not_applied");
   cluster_.upgrade();
   expectError(put("/v1/partitions/1/pin", "{}"), 400, "invalid", "not_applied");
   expectError(put("/v1/partitions/1/pin", R"({"node":""})"), 400, "invalid", "not_applied");

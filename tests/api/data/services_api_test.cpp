@@ -189,11 +189,6 @@ TEST_F(ServicesOverHttp, AreTargetsOfPrometheus) {
   EXPECT_THAT(get("/v1/prometheus-targets").body, AllOf(HasSubstr(R"(["[::1]:25"])"), HasSubstr("9100")));
 }
 
-TEST_F(ApiTest, ServicesWaitForTheUpgradeOfAllNodes) {
-  expectError(get("/v1/services"), 409, "upgrade_needed", "n/a");
-  expectError(put("/v1/services/web/a", "{}"), 409, "upgrade_needed", "not_applied");
-}
-
 TEST_F(ServicesOverHttp, AreNotRemovedUnderAnotherName) {
   put("/v1/services/db/one", "{}");
   expectError(request("DELETE", "/v1/services/web/one", "", "Idempotency-Key: k\r\n"), 404, "not_found",
@@ -286,7 +281,6 @@ TEST_F(ServicesOverHttp, LeavesAnInstanceToItsOtherRuns) {
 }
 
 TEST_F(ApiTest, IgnoresTheRunOfAnInstanceBelowLevel8) {
-  cluster_.upgrade(7);
   for (const std::string run : {"a1", "b2"})
     EXPECT_EQ(put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})", "X-ClusterKit-Run: " + run + "\r\n")
                   .status,

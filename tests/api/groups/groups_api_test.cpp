@@ -201,13 +201,6 @@ TEST_F(GroupsApi, ATokenReachesTheGroupsOfItsPrefixAndNothingElse) {
     EXPECT_EQ(get(target, token).status, 403) << target;
 }
 
-using OldClusterApi = ApiTest;
-
-TEST_F(OldClusterApi, TellsAWorkerOfTheUpgradeThatGroupsNeed) {
-  expectError(post("/v1/groups/mail/workers/ann", R"({"run":"1","partitions":2})"), 409, "upgrade_needed",
-              "not_applied");
-}
-
 TEST_F(GroupsApi, AcceptsAnyCountWhileWorkersRunAndWarnsUnlessItIsAMultiple) {
   EXPECT_THAT(put("/v1/groups/mail", R"({"partitions":6})").body,
               testing::AllOf(HasSubstr(R"("partition_count":6)"), testing::Not(HasSubstr("warnings"))));

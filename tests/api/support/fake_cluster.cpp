@@ -39,6 +39,7 @@ NodeSpec specOf(std::uint64_t number) {
   spec.id = "node-" + std::to_string(number);
   spec.member = MemberId(number);
   spec.boot = number;
+  spec.version = versionWithLevel("0.8.0", kOldestLiveLevel);
   spec.name = "Node " + std::to_string(number);
   spec.httpAddress = "127.0.0.1:" + std::to_string(8000 + number);
   spec.transportAddress = "127.0.0.1:" + std::to_string(9000 + number);
@@ -60,8 +61,11 @@ FakeCluster::FakeCluster(Start start, Answers answers)
   view.httpAddress = "127.0.0.1:8001";
   if (start == Start::Empty) return;
   const bool isNew = start == Start::NewCluster;
-  apply(
-      CreateCluster{.facts = facts(), .firstNode = specOf(1), .accessProtected = isNew, .checksHost = isNew});
+  apply(CreateCluster{.facts = facts(),
+                      .firstNode = specOf(1),
+                      .level = kOldestLiveLevel,
+                      .accessProtected = isNew,
+                      .checksHost = isNew});
   for (std::uint64_t number : {2u, 3u}) {
     apply(AddNode{specOf(number), stamp()});
     apply(SetNodeStatus{MemberId(number), 0, NodeStatus::Active, stamp(), {}, Epoch()});
@@ -151,13 +155,13 @@ void FakeCluster::applyAtNextBarrier(CommandBody body) {
   unapplied_.push_back(std::move(body));
 }
 
-void FakeCluster::upgrade(FeatureLevel level) {
+void FakeCluster::upgrade() {
   for (const std::uint64_t number : {1u, 2u, 3u}) {
     NodeSpec spec = specOf(number);
-    spec.version = versionWithLevel("0.2.0", level);
+    spec.version = versionWithLevel("0.8.0", kNewestLevel);
     apply(UpdateNode{spec});
   }
-  apply(RaiseLevel{level});
+  apply(RaiseLevel{kNewestLevel});
 }
 
 void FakeCluster::onEvents(std::function<void()> notice) {

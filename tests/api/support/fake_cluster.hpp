@@ -37,7 +37,8 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   Outcome apply(CommandBody body, std::optional<Idempotency> idempotency = {});
   // The cluster has acknowledged this command, and this node applies it only when it has to.
   void applyAtNextBarrier(CommandBody body);
-  void upgrade(FeatureLevel level = kNewestLevel);  // all nodes and the cluster
+  // Raises all nodes and the cluster from kOldestLiveLevel to kNewestLevel.
+  void upgrade();
   // From now on every call is answered with this; nothing is applied.
   void fail(std::optional<Failure> failure);
   // From now on the node reports this stall. Waiting requests are told, as by a real node.

@@ -30,8 +30,8 @@ class Watches : public ValuesFixture {
   };
 
   void SetUp() override {
-    CreateCluster creation{clusterFacts(), nodeSpec(1), kWatchMarkLevel};
-    creation.firstNode.version = versionWithLevel("0.3.0", kWatchMarkLevel);
+    CreateCluster creation{clusterFacts(), nodeSpec(1), kOldestLiveLevel};
+    creation.firstNode.version = versionWithLevel("0.8.0", kOldestLiveLevel);
     builder_ = StateBuilder(ClusterState());
     ASSERT_TRUE(run(creation).applied());
   }
@@ -199,23 +199,6 @@ TEST_F(Watches, ResumeAtANodeWithoutWatchersOnlyAfterTheMark) {
     catchUp(other);
     EXPECT_EQ(poll(other), marked ? "set set" : "reset present synced");
   }
-}
-
-TEST_F(Watches, ResumeAtAnyNodeAfterAnUpgrade) {
-  builder_ = StateBuilder(ClusterState());
-  CreateCluster creation{clusterFacts(), nodeSpec(1), 2};
-  creation.firstNode.version = versionWithLevel("0.3.0", kWatchMarkLevel);
-  commit(creation);
-  Node first({}), other({});
-  catchUp(first);
-  catchUp(other);
-  poll(first);
-  commit(SetValue{"a/1", "before", {}});
-  catchUp(other);
-  commit(RaiseLevel{kWatchMarkLevel});
-  commit(SetValue{"a/1", "after", {}});
-  catchUp(other);
-  EXPECT_EQ(poll(other), "set set");
 }
 
 TEST_F(Watches, ReleaseTheHistoryOnceItHasPassedEveryCursor) {

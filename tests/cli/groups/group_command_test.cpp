@@ -3,8 +3,8 @@
 #include <system_error>
 
 #include "base/json_body.hpp"
+#include "cli/common/answers.hpp"
 #include "cli/groups/group_command_fixture.hpp"
-#include "cli/groups/group_responses.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -150,9 +150,9 @@ TEST_F(GroupCommand, SaysWhatIsWrong) {
   EXPECT_THAT(refusalOf<RequestRefused>("group drain mail ann", {}), HasSubstr("has no worker 'ann'"));
   EXPECT_THAT(
       [this] {
-        groupResponse({404, {}, get("/v1/unknown").body});
+        checked({404, {}, get("/v1/unknown").body});
       },
-      testing::ThrowsMessage<RequestRefused>(HasSubstr("a version without groups")));
+      testing::ThrowsMessage<RequestRefused>(HasSubstr("if the node is older than this CLI, upgrade it")));
 }
 
 }  // namespace

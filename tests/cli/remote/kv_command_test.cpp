@@ -40,10 +40,10 @@ TEST_F(KvCommand, SaysWhatItTakes) {
               testing::StartsWith("usage: clusterkit kv delete KEY [--cas VERSION] [--prefix]"));
 }
 
-TEST_F(KvCommand, RefusesAFenceThatIsIncompleteOrTooNewForTheCluster) {
+TEST_F(KvCommand, RefusesAFenceThatIsIncompleteOrNotHeld) {
   run("kv put", {"lock", "me"});
   EXPECT_THAT(refusalOf<RequestRefused>("kv delete", {"lock", "--lock", "job", "--lock-index", "7"}),
-              HasSubstr("(upgrade_needed)"));
+              HasSubstr("(lock_lost)"));
   EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "you", "--epoch", "7"}), HasSubstr("needs --group"));
   EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "you", "--group", "mail"}),
               HasSubstr("--epoch is missing"));

@@ -73,7 +73,6 @@ TEST_F(SettingsCommand, ChangesTheQuotasOfARunningCluster) {
 }
 
 TEST_F(SettingsCommand, SaysWhatIsWrong) {
-  EXPECT_THAT(refusalOf<RequestRefused>({}), HasSubstr("needs feature level 1"));
   EXPECT_THAT(refusalOf<RequestRefused>({"grace=x"}), HasSubstr("grace = 'x' is not a duration; allowed:"));
   for (const char* word : {"grace", "=30s"})
     EXPECT_THAT(refusalOf<UsageError>({word}), HasSubstr("expected NAME=VALUE")) << word;

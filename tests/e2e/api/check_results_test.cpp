@@ -67,27 +67,6 @@ TEST_F(CheckResults, ATimeToLiveComesBackWithItsNodeAndAnOldSnapshotDoesNotFailI
   EXPECT_TRUE(shows(cluster_.node(1), "job", R"("problem":"")"));
 }
 
-TEST_F(CheckResults, ACheckOfTheConfigurationWaitsForItsFeatureLevelAndSaysSo) {
-  const AnsweringServer web([](const std::string&) { return ""; });
-  TestNode& node = cluster_.add({{"service.kv.address", web.address()},
-                                 {"service.kv.check", "tcp"},
-                                 {"service.kv.failures_before_critical", "3"}});
-  const Finished restored =
-      runToEnd({cliPath(), "snapshot", "restore", CLUSTERKIT_SOURCE_DIR "/tests/formats/cc25dd8/backup",
-                node.dataDir(), node.id(), "--keep-level"});
-  ASSERT_EQ(restored.exitCode, 0) << restored.output;
-  node.start();
-  ASSERT_TRUE(
-      shows(node, "kv", R"("problem":"its check cannot run yet: register_service needs feature level 2)"))
-      << shown(node, "kv") << node.log();
-  EXPECT_TRUE(eventually([&] { return node.log().find("service_not_registered") != std::string::npos; }));
-  EXPECT_THAT(
-      node.send({"PUT", "/v1/services/a/a", R"({"checks":[{"http":"http://me:pass@127.0.0.1:1/"}]})"}).body,
-      HasSubstr("needs feature level 2"));
-  EXPECT_EQ(runToEnd({cliPath(), "--address", node.address(), "upgrade", "finish"}).exitCode, 0);
-  EXPECT_TRUE(shows(node, "kv", R"("problem":"")"));
-}
-
 TEST_F(CheckResults, AReloadMakesNoFailedServicePassing) {
   const FullListener silent;
   TestNode& node =

@@ -88,21 +88,5 @@ TEST_F(ApplicationHost, GivesUpItsVoteAfterAReloadOnceAServerCanTakeIt) {
   EXPECT_TRUE(votersBecome(cluster_.addStarted(), {"node-2", "node-3", "node-4"}));
 }
 
-TEST_F(ApplicationHost, WarnsBelowLevel7AndIsRecordedWhenTheLevelRises) {
-  TestNode& server = cluster_.add();
-  const Finished restored =
-      runToEnd({cliPath(), "snapshot", "restore", CLUSTERKIT_SOURCE_DIR "/tests/formats/bc496a68/backup",
-                server.dataDir(), server.id(), "--keep-level"});
-  ASSERT_EQ(restored.exitCode, 0) << restored.output;
-  server.start();
-  TestNode& host = cluster_.addStarted(host_);
-  ASSERT_TRUE(eventually([&] { return host.log().find("setting_has_no_effect") != std::string::npos; }))
-      << host.log();
-  EXPECT_THAT(cli(server, {"check"}).output, HasSubstr("may vote until the cluster is at feature level 7"));
-  EXPECT_TRUE(eventually([&] { return cli(server, {"upgrade", "finish"}).exitCode == 0; }));
-  EXPECT_TRUE(eventually(
-      [&] { return server.get("/v1/nodes/node-2").body.find(R"("voter":false)") != std::string::npos; }));
-}
-
 }  // namespace
 }  // namespace clusterkit::test

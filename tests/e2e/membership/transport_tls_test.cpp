@@ -234,7 +234,7 @@ TEST_F(Transports, AJoinWithAnotherTransportOrConsensusIsRefusedByName) {
   use("tls", candidate);
   candidate.start();
   EXPECT_TRUE(
-      logs(candidate, HasSubstr("join refused: plugins.transport: this node has 'tls', node-1 has 'zmq'")));
+      logs(candidate, HasSubstr("join refused: plugins.transport: the node has 'tls', node-1 has 'zmq'")));
   EXPECT_EQ(founder.status("node-2"), "");
   const HttpAnswer response =
       founder.send({.method = "POST",
@@ -285,8 +285,6 @@ TEST_F(Transports, AClosedClusterChangesToTlsAndBackAndStaysClosed) {
   run({"new", "secret", file("secret")});
   startThree("zmq", {{"cluster.secret_file", file("secret")}});
   const TestNode& first = cluster_.node(1);
-  ASSERT_TRUE(eventually(
-      [&] { return first.json("/v1/status")->getObject("cluster")->getValue<int>("feature_level") >= 2; }));
   const std::string made = run(
       {"--address", first.address(), "token", "new", "root", "admin=write", "nodes=read", "values=write"});
   token_ = made.substr(made.find("ck.root."));

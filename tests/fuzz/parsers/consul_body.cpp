@@ -25,14 +25,11 @@ auto accepted(Parse parse) -> std::optional<decltype(parse())> {
 }
 
 void checkRegistration(const std::string& body) {
-  for (const FeatureLevel level : {1U, 2U}) {
-    IgnoredFields ignored(level);
-    const auto service = accepted([&] { return parseAgentService(RequestFields(body), "n1", ignored); });
-    if (!service) continue;
-    require(!service->ofNode() && !service->spec.id.empty() && service->spec.port <= UINT16_MAX,
-            "a service has a name, an id and a valid port");
-    require(level >= 2 || service->taggedAddresses.empty(), "tagged addresses need feature level 2");
-  }
+  IgnoredFields ignored;
+  const auto service = accepted([&] { return parseAgentService(RequestFields(body), "n1", ignored); });
+  if (!service) return;
+  require(!service->ofNode() && !service->spec.id.empty() && service->spec.port <= UINT16_MAX,
+          "a service has a name, an id and a valid port");
 }
 
 void checkTransaction(const std::string& body) {

@@ -138,12 +138,6 @@ TEST_F(HttpCheck, GivesItsCredentialsToNoOtherOrigin) {
             "HTTP 307 to http://mail/: a check sends its body to no other server");
 }
 
-TEST_F(HttpCheck, KeepsToItsServerWhileOlderNodesDo) {
-  dialog_ = std::make_unique<HttpDialog>(check_, parseHttpTarget("http://web/").value(), true);
-  EXPECT_THAT(redirect(302, "/next"), StartsWith("GET /next "));
-  EXPECT_THAT(redirect(302, "http://login/"), HasSubstr("follows no redirect to another server"));
-}
-
 TEST_F(HttpCheck, ShowsNoHeaderThatTheServiceRepeats) {
   check_.headers = {{"Authorization", "Bearer a-long-token"}, {"Host", "web.example"}, {"X-Version", "1"}};
   EXPECT_EQ(judged("HTTP/1.1 401 No\r\n\r\nweb.example refuses a-long-token", "http://web/").output,
