@@ -12,10 +12,9 @@ find_package(prometheus-cpp REQUIRED)
 find_package(PkgConfig REQUIRED)
 include(Embed)
 include(Folders)
-include(Sonames)
 
 # Foundations
-clusterkit_folder(base LINK OpenSSL::Crypto Poco::JSON Poco::Foundation)
+clusterkit_folder(base LINK $<BUILD_INTERFACE:Boost::headers> OpenSSL::Crypto Poco::JSON Poco::Foundation)
 clusterkit_folder(os)
 clusterkit_folder(net USES os EXPOSES Threads::Threads LINK Poco::Net Poco::Foundation)
 clusterkit_folder(tls USES os EXPOSES Threads::Threads OpenSSL::SSL OpenSSL::Crypto)
@@ -133,9 +132,6 @@ target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_V
 set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # The same for OpenSSL: clusterkit-sink and check-plugin replace this file.
 set_source_files_properties(base/sha256.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-clusterkit_sonames(implicit_libraries OpenSSL::Crypto OpenSSL::SSL Poco::Crypto)
-set_source_files_properties(host/loader/implicit_libraries.cpp PROPERTIES
-  COMPILE_DEFINITIONS "CLUSTERKIT_IMPLICIT_LIBRARIES=\"${implicit_libraries}\"")
 
 clusterkit_embed(clusterkit_api FUNCTION openApiFiles FOLDER ${PROJECT_SOURCE_DIR}/docs FILES openapi.yaml)
 file(GLOB_RECURSE page_files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/ui ../ui/*.html ../ui/*.css ../ui/*.svg ../ui/*.js)

@@ -127,20 +127,27 @@ class NewSinks(SinkTest):
         eventually(lambda: "Windows line ends" in node.cli("check", check=False))
         self.assertIn("0 of 1 healthy", node.cli("check", check=False))
 
-    def test_a_sink_that_does_not_link_openssl_gets_the_systems(self):
+    def test_check_config_names_the_symbol_that_a_plugin_has_not_linked(self):
         source = Path(__file__).resolve().parents[2]
         (self.folder / "plugins").mkdir(0o755)
-        (self.folder / "use.c").write_text(
-            "long OpenSSL_version_num(void), TLS_method(void);"
-            "__attribute__((constructor)) static void use(void) { OpenSSL_version_num(); TLS_method(); }")
-        subprocess.run(["cc", "-shared", "-fPIC", "-Wl,-z,lazy", f"-I{source}/core/include",
-                        source / "examples/sink-file-c/sink-file-c.c", "use.c", "-o", "plugins/bare.so"],
-                       cwd=self.folder, check=True, umask=0o022)
-        node = self.start("[plugins]\npath = plugins\n[sink.s]\nplugin = sink-file-c\npath = events\n"
-                          "isolation = process\n")
-        eventually(lambda: node.sink()["delivered_total"])
-        subprocess.run([BUILD / "bin/clusterkit", "check-plugin", "plugins/bare.so", "--set", "path={file}",
-                        "--rule", "sink-delivers"], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+        sink = "[sink.s]\nplugin = sound\n"
+        # The daemon has OpenSSL, but the process of an isolated sink does not.
+        for kind, symbol, chosen in (("store", "PQlibVersion", "store = sound\n"),
+                                     ("transport", "PQlibVersion", "transport = sound\n"),
+                                     ("consensus", "PQlibVersion", "consensus = sound\n"),
+                                     ("sink.simple", "PQlibVersion", sink),
+                                     ("sink.simple", "TLS_method", sink + "isolation = process\n")):
+            with self.subTest(chosen):
+                (self.folder / "use.c").write_text(f"long {symbol}(void); long use(void) {{ return {symbol}(); }}")
+                subprocess.run(["cc", "-shared", "-fPIC", "-Wl,-z,lazy", f"-I{source}/core/include",
+                                f'-DKIND="clusterkit.{kind}/1"', source / "tests/host/loader/bad_plugins/sink.c",
+                                "use.c", "-o", "plugins/bare.so"], cwd=self.folder, check=True, umask=0o022)
+                checked = self.check_config("[plugins]\npath = plugins\n" + chosen)
+                self.assertNotEqual(checked.returncode, 0)
+                self.assertRegex(checked.stderr, f"bare.so cannot be mapped: .*undefined symbol: {symbol}")
+        tested = subprocess.run([BUILD / "bin/clusterkit", "check-plugin", "plugins/bare.so"], cwd=self.folder,
+                                capture_output=True, text=True)
+        self.assertIn("undefined symbol: TLS_method", tested.stdout)
 
     def test_a_sink_with_its_own_openssl_loads_when_it_is_isolated(self):
         source = Path(__file__).resolve().parents[2]

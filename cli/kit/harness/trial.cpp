@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "cli/kit/harness/verdict.hpp"
-#include "host/loader/implicit_libraries.hpp"
 #include "host/loader/plugin_entry.hpp"
 #include "host/loader/plugin_kinds.hpp"
 #include "host/loader/private_copy.hpp"
@@ -40,12 +39,8 @@ const ck_component& Trial::load(const PluginFile& file) const {
   const InCall call("the loading of the file");
   try {
     const fs::path path = installedFile(file, subject_.bytes);
-    void* library = nullptr;
-    const std::string error = loadWithImplicitLibraries([&]() -> std::string {
-      library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
-      return library == nullptr ? ::dlerror() : "";
-    });
-    if (library == nullptr) refuse("cannot be mapped: " + error);
+    void* library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+    if (library == nullptr) refuse(std::string("cannot be mapped: ") + ::dlerror());
     const auto* entry = static_cast<const ck_entry*>(::dlsym(library, CK_ENTRY_SYMBOL));
     if (entry == nullptr) refuse("does not export " CK_ENTRY_SYMBOL);
     for (const ck_component* one : checkEntry(entry, file.notes.value()))

@@ -9,7 +9,6 @@
 #include <new>
 
 #include "base/text.hpp"
-#include "host/loader/implicit_libraries.hpp"
 #include "host/loader/plugin_entry.hpp"
 #include "host/loader/plugin_kinds.hpp"
 #include "host/loader/private_copy.hpp"
@@ -59,15 +58,11 @@ void openLibrary(boost::dll::shared_library& library, const fs::path& path) {
   // Boost.DLL has no name for NODELETE but passes what it does not know on to dlopen.
   const type mode = boost::dll::load_mode::rtld_now | boost::dll::load_mode::rtld_local |
                     static_cast<type>(static_cast<unsigned>(RTLD_NODELETE));
-  const std::string error = loadWithImplicitLibraries([&]() -> std::string {
-    try {
-      library.load(path, mode);
-      return {};
-    } catch (const std::exception& e) {
-      return loaderText(e.what());
-    }
-  });
-  if (!error.empty()) throw PluginNotMapped("cannot be mapped: " + error);
+  try {
+    library.load(path, mode);
+  } catch (const std::exception& e) {
+    throw PluginNotMapped("cannot be mapped: " + loaderText(e.what()));
+  }
 }
 
 const ck_entry* findEntry(const boost::dll::shared_library& library) {
