@@ -13,8 +13,6 @@ using namespace std::chrono_literals;
 
 constexpr Duration kStuckAfter = 1s;    // past the deadline of a delivery
 constexpr Duration kBusyPause = 100ms;  // before a sink that takes no more is asked again
-// The gap of a rejoin keeps its place for this many attempts, so that a brief failure changes no order.
-constexpr std::uint32_t kAttemptsOfGapInOrder = 3;
 
 // Attempts that are worth a line: the first ones, then ever fewer.
 bool isPowerOfTwo(std::uint32_t n) { return (n & (n - 1)) == 0; }
@@ -212,34 +210,48 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   const UnderWay was = underWay_.extract(id).mapped();
   const EventSeq seq = was.event->seq;
   if (parts_.crashes) parts_.crashes->ended(seq);
-  if (answer.death == SinkAnswer::Death::None && answer.status != Status::Again) suspects_.dismiss(seq);
-  if (answer.status == Status::Ok) {
-    noteCall(*was.event, answer);
-    return done(id, Ending::Taken);
+  const AfterDelivery next = decideAfterDelivery(answer, factsOf(was));
+  switch (next.suspicion) {
+    using enum AfterDelivery::Suspicion;
+    case Unchanged: break;
+    case Dismiss: suspects_.dismiss(seq); break;
+    case Add: suspects_.add(seq); break;
+    case Blame: suspects_.blame(seq); break;
   }
-  // What did not end well while the node stops, or after it has stepped down, is not over: it is delivered
-  // again by the next run, or by the next leader.
-  if (phase_ != Phase::Running) return schedule_.retry(id, parts_.loop.now(), {});
-  // It may be innocent, so this is none of its attempts.
-  if (answer.death == SinkAnswer::Death::Shared) suspects_.add(seq);
-  if (answer.status == Status::Again || answer.death == SinkAnswer::Death::Shared) {
-    schedule_.putBack(id, parts_.loop.now(), kBusyPause);
-    return pump();
+  if (next.isLethal) answer.text += "; " + std::to_string(suspects_.deaths(seq)) + " times at this event";
+  const std::string error = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
+  switch (next.action) {
+    using enum AfterDelivery::Action;
+    case Finish: noteCall(*was.event, answer); return done(id, Ending::Taken);
+    case LeaveForNextRun: return schedule_.retry(id, parts_.loop.now(), {});
+    case PutBack: schedule_.putBack(id, parts_.loop.now(), kBusyPause); return pump();
+    case PassOrder: lastError_ = error; return passFailedOrder(id, was, answer);
+    case GiveUp: lastError_ = error; return giveUp(id, was, answer);
+    case Retry:
+    case PostponeGap: lastError_ = error; return retry(id, was, answer, next);
   }
-  const bool hopeless = isLethal(*was.event, answer) || !answer.mayRetry() || abandoned_ == seq;
-  lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
-  if (isTrackedOrder(*was.event)) return passFailedOrder(id, was, answer);
-  if (hopeless) return giveUp(id, was, answer);
-  // A hook whose filter omits gaps may be unable to handle one, so that of a rejoin must not stall it.
-  // A gap that is already postponed stays so when the filter changes, because the cursor has passed it.
+}
+
+DeliveryFacts HookSink::factsOf(const UnderWay& was) const {
   const auto& types = rules_.delivery.types;
-  const bool omitsGaps = !types.empty() && !types.contains("gap");
-  const bool mayPostpone = isFirstGap(*was.event) && (omitsGaps || schedule_.hasPostponedGap());
-  const bool postpones = mayPostpone && (was.attempt >= kAttemptsOfGapInOrder || schedule_.hasPostponedGap());
-  const auto fate = postpones ? schedule_.postponeGap(id, parts_.loop.now(), answer.retryAfter)
-                              : schedule_.fail(id, parts_.loop.now(), answer.retryAfter);
+  const bool runs = phase_ == Phase::Running;  // A stopped sink may no longer have a current state.
+  return {.attempt = was.attempt,
+          .earlierDeaths = suspects_.deaths(was.event->seq),
+          .sinkRuns = runs,
+          .skippedByOperator = abandoned_ == was.event->seq,
+          .isTrackedOrder = runs && isTrackedOrder(*was.event),
+          .isRejoinGap = isFirstGap(*was.event),
+          .filterOmitsGaps = !types.empty() && !types.contains("gap"),
+          .hasPostponedGap = schedule_.hasPostponedGap()};
+}
+
+void HookSink::retry(DeliveryId id, const UnderWay& was, const SinkAnswer& answer,
+                     const AfterDelivery& next) {
+  const auto fate = next.action == AfterDelivery::Action::PostponeGap
+                        ? schedule_.postponeGap(id, parts_.loop.now(), answer.retryAfter)
+                        : schedule_.fail(id, parts_.loop.now(), answer.retryAfter);
   if (fate == DeliverySchedule::Fate::GivenUp) return giveUp(id, was, answer);
-  if (mayPostpone)
+  if (next.isOptionalGap)
     statistics_.addRetryOfPostponedGap();
   else
     statistics_.addRetry();
@@ -250,15 +262,6 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
                                    {"attempt", was.attempt},
                                    {"reason", lastError_}});
   pump();
-}
-
-bool HookSink::isLethal(const ClusterEvent& event, SinkAnswer& answer) {
-  if (answer.death != SinkAnswer::Death::Alone) return false;
-  const std::uint32_t deaths = suspects_.blame(event.seq);
-  // `clusterkit check` fails at the third restart, which the gap of a rejoin must not cause.
-  if (deaths < (isFirstGap(event) ? 2 : Suspects::kMaxDeaths)) return false;
-  answer.text += "; " + std::to_string(deaths) + " times at this event";
-  return true;
 }
 
 void HookSink::giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer) {

@@ -17,6 +17,7 @@
 
 #include "base/lifetime.hpp"
 #include "cluster/quota/event_retention.hpp"
+#include "events/after_delivery.hpp"
 #include "events/batch_size.hpp"
 #include "events/crashes/crash_hold.hpp"
 #include "events/crashes/crash_record.hpp"
@@ -151,7 +152,8 @@ class HookSink final : public RunningSink {
   std::optional<Failure> cannotSendAgain() const;
   void deliverLetter();
   void answered(DeliveryId id, SinkAnswer answer);
-  bool isLethal(const ClusterEvent& event, SinkAnswer& answer);
+  DeliveryFacts factsOf(const UnderWay& was) const;
+  void retry(DeliveryId id, const UnderWay& was, const SinkAnswer& answer, const AfterDelivery& next);
   void giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer);
   enum class Ending : std::uint8_t { Taken, GivenUp };
   void done(DeliveryId id, Ending ending);

@@ -18,11 +18,15 @@ class Suspects {
 
   // Marks the event as a suspect without blaming it.
   void add(EventSeq seq) { events_[seq].open = true; }
-  // Records that the process died while only this event was being delivered. Returns how often that has
-  // happened for the event.
-  std::uint32_t blame(EventSeq seq) {
+  // Records that the process died while only this event was being delivered.
+  void blame(EventSeq seq) {
     add(seq);
-    return ++events_[seq].deaths;
+    ++events_[seq].deaths;
+  }
+  // Returns how often the event has been blamed.
+  std::uint32_t deaths(EventSeq seq) const {
+    const auto found = events_.find(seq);
+    return found != events_.end() ? found->second.deaths : 0;
   }
   // Clears the suspicion, because the sink survived an attempt or the event was given up. Earlier deaths
   // still count if the event is blamed again.
