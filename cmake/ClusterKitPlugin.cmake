@@ -6,8 +6,7 @@
 # Serves this tree and, through find_package(ClusterKit) or FetchContent, other projects.
 #
 # In other projects it adds the test check-plugin-NAME, which is `clusterkit check-plugin` with the arguments behind CHECK.
-# Without CHECK the test is --lenient, so that a project of an earlier release keeps passing. NO_CHECK adds no test, and
-# CLUSTERKIT_CHECK_PLUGINS=OFF none for any plugin.
+# NO_CHECK adds no test, and CLUSTERKIT_CHECK_PLUGINS=OFF none for any plugin.
 function(clusterkit_add_plugin name)
   set(symbols ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/plugin.map)
   cmake_parse_arguments(ARG "NO_INSTALL;NO_CHECK" "KIND;DESTINATION" "SOURCES;LIBRARIES;CHECK" ${ARGN})
@@ -49,7 +48,7 @@ function(clusterkit_add_plugin name)
     endif()
     _clusterkit_add_check(${name} WARNING ${ARG_CHECK})
   elseif(NOT ARG_NO_CHECK AND NOT PROJECT_NAME STREQUAL "ClusterKit" AND NOT CMAKE_PROJECT_NAME STREQUAL "ClusterKit")
-    _clusterkit_add_check(${name} STATUS --lenient)
+    _clusterkit_add_check(${name} STATUS)
   endif()
 endfunction()
 
@@ -65,11 +64,5 @@ function(_clusterkit_add_check name level)
   if(TARGET clusterkit_kit)
     set_target_properties(clusterkit_kit PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
-  set(command $<TARGET_FILE:ClusterKit::check_plugin> $<TARGET_FILE:${name}> ${ARGN})
-  if("--lenient" IN_LIST ARGN)
-    # A project with ClusterKit in it may build named targets only, and the kit is not among them.
-    list(PREPEND command sh -c [[test -x "$0" || exit 77 && exec "$0" "$@"]])
-  endif()
-  add_test(NAME check-plugin-${name} COMMAND ${command})
-  set_tests_properties(check-plugin-${name} PROPERTIES SKIP_RETURN_CODE 77)
+  add_test(NAME check-plugin-${name} COMMAND $<TARGET_FILE:ClusterKit::check_plugin> $<TARGET_FILE:${name}> ${ARGN})
 endfunction()

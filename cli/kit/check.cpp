@@ -80,8 +80,6 @@ std::optional<Verdict> missingSanitizer(const Subject& subject) {
 
 std::optional<Verdict> leftOut(const Rule& rule, const Request& request) {
   if (request.left.contains(&rule)) return Verdict{Outcome::Skipped, "--skip names it"};
-  if (request.conditions.lenient && rule.stated == Stated::Later)
-    return Verdict{Outcome::Skipped, "--lenient leaves it out"};
   return std::nullopt;
 }
 

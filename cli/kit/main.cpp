@@ -15,7 +15,6 @@ namespace clusterkit::kit {
 namespace {
 
 constexpr int kExitFailed = 1, kExitUsage = 2;
-constexpr int kExitSkipped = 77;  // Test drivers take this code for a skipped test.
 
 int complain(const std::string& what, int code) {
   std::cerr << "clusterkit: " << what << "\n";
@@ -24,13 +23,12 @@ int complain(const std::string& what, int code) {
 
 void print(const std::string& text) { std::cout << text << std::flush; }
 
-int exitCodeOf(const Report& report, const Request& request) {
+int exitCodeOf(const Report& report) {
   if (report.count(Outcome::Failed) != 0) return kExitFailed;
   for (const Report::Component& component : report.components)
     for (const Result& result : component.results)
       if (result.verdict.outcome == Outcome::Unusable)
-        return complain(component.note.id + " cannot be checked: " + result.verdict.reason,
-                        request.conditions.lenient ? kExitSkipped : kExitUsage);
+        return complain(component.note.id + " cannot be checked: " + result.verdict.reason, kExitUsage);
   return 0;
 }
 
@@ -51,7 +49,7 @@ int act(const Request& request) {
   print(request.json ? reportJson(report) : summaryText(report));
   if (junit.is_open()) junit << reportJunit(report) << std::flush;
   expectWritten();
-  return exitCodeOf(report, request);
+  return exitCodeOf(report);
 }
 
 int guardedMain(int argc, const char* const* argv) {

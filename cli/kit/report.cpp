@@ -190,8 +190,8 @@ std::string rulesJson() {
         .key("number")
         .integer(rule->number)
         .field("name", rule->name)
-        .field("demand", rule->demand);
-    json.flag("lenient", rule->stated == Stated::Always).endObject();
+        .field("demand", rule->demand)
+        .endObject();
   }
   return json.endArray().endObject().take() + "\n";
 }

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view kRequestSyntax =
     "[FILE]... [--set KEY=VALUE]... [--wrong-key KEY=VALUE]... [--rule RULE]... [--skip RULE]... [--seed N] "
-    "[--component ID] [--timeout TIME] [--junit FILE] [--lenient] [--list] [--json]";
+    "[--component ID] [--timeout TIME] [--junit FILE] [--list] [--json]";
 
 [[noreturn]] void refuseValue(const std::string& flag, const std::string& value, const std::string& allowed) {
   throw std::invalid_argument(flag + " " + inQuotes(value) + "; allowed: " + allowed);
@@ -78,11 +78,10 @@ void takeFile(Request& request, const std::string& word) {
 }  // namespace
 
 Request parseRequest(const std::vector<std::string>& words) try {
-  const cli::Arguments arguments("", kRequestSyntax, cli::Words::Literal, words);
+  const cli::Arguments arguments("", kRequestSyntax, cli::Words::Any, words);
   Request request;
   request.json = arguments.has("--json");
   request.list = arguments.has("--list");
-  request.conditions.lenient = arguments.has("--lenient");
   for (const std::string& word : arguments.words()) takeFile(request, word);
   for (const char* flag : {"--set", "--wrong-key", "--rule", "--skip"})
     for (const std::string& value : arguments.values(flag)) take(request, flag, value);

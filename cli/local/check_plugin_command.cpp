@@ -20,7 +20,7 @@ void checkPlugin(const Session& session, const Arguments& arguments) {
   if (session.output == Output::Json) words.emplace_back("--json");
   for (const auto& [flag, value] : arguments.inOrder()) {
     if (!flag.empty()) words.push_back(flag);
-    if (flag != "--list" && flag != "--lenient") words.push_back(value);
+    if (flag != "--list") words.push_back(value);
   }
   std::vector<char*> pointers;
   for (std::string& word : words) pointers.push_back(word.data());

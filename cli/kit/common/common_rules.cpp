@@ -24,7 +24,7 @@ constexpr Rule kCommonRules[] = {
      common_rules::tables},
     {106, "create-calls", "create uses only log, now and random of the host.", common_rules::createCalls},
     {107, "create-destroy", "1000 rounds of create and destroy leave no thread, descriptor, child or memory.",
-     common_rules::createAndDestroy, Stated::Later},
+     common_rules::createAndDestroy},
     {108, "options", "With each option in turn at its limits or wrong, create succeeds or says why not.",
      common_rules::options},
     {109, "threads", "In ordinary use, host functions that are tagged [loop] are called on the loop only.",
@@ -33,13 +33,12 @@ constexpr Rule kCommonRules[] = {
      "With a stop in the middle of work, no token is completed twice, and each buffer is dropped once.",
      common_rules::tokens},
     {111, "quiet-end", "No upcall comes after stop, and no call of the host after destroy.",
-     common_rules::quietEnd, Stated::Later},
+     common_rules::quietEnd},
     {112, "leaks", "15 rounds of start, work and stop leave no thread, descriptor, child or memory.",
-     common_rules::leaks, Stated::Later},
+     common_rules::leaks},
     {113, "two-instances", "Two instances work side by side, unless the component is a SINGLETON.",
      common_rules::twoInstances},
-    {114, "two-copies", "Two copies of the file work side by side in one process.", common_rules::twoCopies,
-     Stated::Later},
+    {114, "two-copies", "Two copies of the file work side by side in one process.", common_rules::twoCopies},
 };
 
 std::array<const Kind*, 4> kinds() { return {&storeKind(), &transportKind(), &sinkKind(), &consensusKind()}; }

@@ -22,7 +22,6 @@ Instance::Instance(Trial& trial, Plan plan)
   static std::size_t taken = 0;
   slot_ = &slots.at(taken++);
   slot_->host = HostServices::table(slot_);
-  slot_->lenient = trial.conditions().lenient;
   slot_->instance = this;
   if (plan_.component == nullptr) plan_.component = &trial.component();
   if (plan_.directory.empty()) plan_.directory = trial.newDirectory();
@@ -181,8 +180,7 @@ void Instance::holdTimers(bool hold) {
 Instance* Instance::enter(void* cx, const char* function, Thread thread) {
   const ContextSlot& slot = *static_cast<ContextSlot*>(cx);
   Instance* instance = slot.instance;
-  if (instance == nullptr && !slot.lenient)
-    breach(std::string("the plugin called ") + function + " after destroy");
+  if (instance == nullptr) breach(std::string("the plugin called ") + function + " after destroy");
   if (instance != nullptr && thread == Thread::Loop && !instance->loop_.onLoop())
     fail(std::string("the plugin called ") + function + " from another thread than the loop");
   return instance;
@@ -192,8 +190,7 @@ void* Instance::enterUpcall(void* cx, const char* upcall, Thread thread) {
   const Instance* instance = enter(cx, upcall, thread);
   if (instance == nullptr) return nullptr;
   if (!instance->stopped()) return instance->plan_.owner;
-  if (!instance->slot_->lenient)
-    breach(std::string("the plugin called ") + upcall + " after stop had completed");
+  breach(std::string("the plugin called ") + upcall + " after stop had completed");
   return nullptr;
 }
 

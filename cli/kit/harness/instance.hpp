@@ -132,7 +132,7 @@ class Instance {
   const char* forbiddenInCreate() const { return forbiddenInCreate_; }
 
   // Checks an upcall from the plugin, and returns the plan's `owner`. Fails the rule if the upcall comes from
-  // the wrong thread, or after `stop` has completed. With --lenient, such a late upcall returns null. [any]
+  // the wrong thread, or after `stop` has completed. A late upcall returns null. [any]
   template <class Owner>
   static Owner* ownerOf(void* cx, const char* upcall, Thread thread) {
     return static_cast<Owner*>(enterUpcall(cx, upcall, thread));
@@ -156,12 +156,11 @@ class Instance {
   struct ContextSlot {
     ck_host host;
     std::atomic<Instance*> instance;
-    bool lenient;
   };
 
   static void* enterUpcall(void* cx, const char* upcall, Thread thread);
   // Checks a call of the host function `function`, and returns the instance. Fails the rule for the wrong
-  // thread, and for a destroyed instance. With --lenient, it returns null for a destroyed instance.
+  // thread, and for a destroyed instance, for which it returns null.
   static Instance* enter(void* cx, const char* function, Thread thread);
   void create();
   void fire(std::uint64_t timer);

@@ -1,7 +1,6 @@
 // The type of a conformance rule, and what each kind of plugin provides to the rules that all kinds share.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <span>
 
@@ -10,17 +9,12 @@
 
 namespace clusterkit::kit {
 
-// Says since when the public headers state a rule. Later means that the headers of the first releases did
-// not, so --lenient skips the rule.
-enum class Stated : std::uint8_t { Always, Later };
-
 struct Rule {
   int number;  // Numbers and names never change, and are never reused.
   const char* name;
   const char* demand;  // The requirement in one sentence, as --list prints it.
   // Checks the rule in a process of its own. The rule has passed if this function returns.
   void (*run)(Trial& trial);
-  Stated stated = Stated::Always;
 };
 
 // PluginSession is a started plugin in ordinary use. It lets the shared rules exercise any kind of plugin.

@@ -33,8 +33,6 @@ struct Conditions {
   std::vector<Setting> settings, wrongKey;
   std::uint64_t seed = 1;
   Duration timeLimit = std::chrono::minutes(2);  // The limit applies to each rule.
-  // If it is true, the kit demands only what the headers of the first releases state.
-  bool lenient = false;
 };
 
 // The component under test, in a plugin file that has been read but not loaded.

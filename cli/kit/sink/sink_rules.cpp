@@ -179,7 +179,7 @@ constexpr Rule kSinkRules[] = {
      endInDelivery},
     {407, "sink-concurrent", "A CONCURRENT sink delivers four events at once.", concurrent},
     {408, "sink-acknowledges", "The sink acknowledges an ordinary event, and a batch if it takes batches.",
-     acknowledges, Stated::Later},
+     acknowledges},
 };
 
 class SinkSession final : public PluginSession {

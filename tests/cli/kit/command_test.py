@@ -85,11 +85,9 @@ class Reports(WithFolder):
         self.assertRegex(ANY.run("other-version").stdout, r"\n0 passed, 1 failed, \d+ skipped\n$")
 
     def test_a_rule_that_is_left_out_is_skipped(self) -> None:
-        ended = ANY.run("upcall-after-stop", "--lenient", "--skip", "tables", "--rule", "105", "--rule", "110",
-                        "--rule", "111")
-        self.assertEqual((ended.returncode, ended.stdout.splitlines()[1:4]),
-                         (0, ["skipped  105 tables: --skip names it", "passed   110 tokens",
-                              "skipped  111 quiet-end: --lenient leaves it out"]))
+        ended = ANY.run("upcall-after-stop", "--skip", "111", "--rule", "105", "--rule", "111")
+        self.assertEqual((ended.returncode, ended.stdout.splitlines()[1:3]),
+                         (0, ["passed   105 tables", "skipped  111 quiet-end: --skip names it"]))
 
     def test_an_interrupt_leaves_no_folder(self) -> None:
         environment = os.environ | ANY.environment("hangs") | {"TMPDIR": str(self.folder)}
@@ -133,7 +131,6 @@ class Arguments(WithFolder):
         self.expect_refused(ended, "webhook cannot be checked: --set: [sink.check] key 'url' is missing")
         self.assertEqual(rules_of(ended.stdout)["sink-answers"]["result"], "skipped")
         self.expect_refused(ANY.run("never-starts"), "create returned CK_CONFLICT (the name is taken)")
-        self.expect_refused(ANY.run("never-starts", "--lenient"), "cannot be checked", 77)
 
     def test_a_required_path_is_a_file_of_the_kit(self) -> None:
         self.assertIn("passed   401", run(of_tree("hooks-file"), "--rule", "sink-answers").stdout)

@@ -14,11 +14,9 @@ sink(lacks-option NEEDS_OPTION CHECK)
 sink(has-option NEEDS_OPTION CHECK --set greeting=hello)
 sink(unchecked CRASHES NO_CHECK)
 
-# As the releases knew the call.
+# Without CHECK, the test has no arguments.
 sink(plain GOOD)
-sink(plain-crashes CRASHES)
 sink(plain-leaks LEAKS)
-sink(plain-lacks-option NEEDS_OPTION)
 sink(plain-sanitized SANITIZED)
 target_link_options(plain-sanitized PRIVATE -Wl,-z,undefs)
 enable_testing()

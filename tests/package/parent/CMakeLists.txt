@@ -26,7 +26,7 @@ foreach(project ${examples}/client ${examples}/custom-data ${examples}/kv ${CMAK
 endforeach()
 add_test(NAME embedded COMMAND embedded ${CMAKE_BINARY_DIR}/data)
 
-clusterkit_add_plugin(audit KIND sink SOURCES ${examples}/sink-file/sink-file.cpp)
+clusterkit_add_plugin(audit KIND sink SOURCES ${examples}/sink-file/sink-file.cpp CHECK --set path={file})
 add_test(NAME listed COMMAND ClusterKit::clusterkitd --list-plugins --plugin-path $<TARGET_FILE_DIR:audit>)
 set_tests_properties(listed PROPERTIES PASS_REGULAR_EXPRESSION "sink\\.sink-file .*transport\\.zmq ")
 
