@@ -50,8 +50,6 @@ if(PROJECT_IS_TOP_LEVEL)
   foreach(file ClusterKitPlugin.cmake plugin.map)
     configure_file(cmake/${file} ${built_package}/${file} COPYONLY)
   endforeach()
-  # find_package would prefer these files, which a build of version 0.5.0 leaves.
-  file(REMOVE ${PROJECT_BINARY_DIR}/ClusterKitConfig.cmake ${PROJECT_BINARY_DIR}/ClusterKitConfigVersion.cmake)
 endif()
 
 # The same for builds without CMake.

@@ -9,23 +9,17 @@ namespace {
 constexpr std::size_t maxInstruments = 256;
 constinit std::atomic<HostRecord*> allRecords{nullptr};
 
-std::string metricNameOf(const std::string& kind, std::string_view name) {
+// The name has the plugin's kind once, and that of a counter ends with _total.
+std::string metricNameOf(const std::string& kind, std::string_view name, std::int32_t metricKind) {
+  if (name.starts_with(kind + "_")) name.remove_prefix(kind.size() + 1);
   std::string out = "clusterkit_" + kind + "_";
   out += name;
+  if (metricKind == CK_METRIC_COUNTER && !name.ends_with("_total")) out += "_total";
   for (char& c : out) {
     const bool fine = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
     if (!fine) c = '_';
   }
   return out;
-}
-
-// Some plugins begin a name with their kind, which is there already, or end that of a counter without _total. Their
-// metrics have both names, since dashboards know the first one.
-std::string rightNameOf(const std::string& pluginKind, std::string_view name, std::int32_t kind) {
-  if (name.starts_with(pluginKind + "_")) name.remove_prefix(pluginKind.size() + 1);
-  std::string right(name);
-  if (kind == CK_METRIC_COUNTER && !name.ends_with("_total")) right += "_total";
-  return right;
 }
 
 }  // namespace
@@ -68,8 +62,8 @@ bool HostRecord::close(Duration limit) {
   return true;
 }
 
-HostRecord::Instrument HostRecord::make(const std::string& metricName, std::int32_t kind) {
-  const std::string full = metricNameOf(name.kind, metricName);
+HostRecord::Instrument HostRecord::make(std::string_view metricName, std::int32_t kind) {
+  const std::string full = metricNameOf(name.kind, metricName, kind);
   const MetricLabels labels{{"plugin", name.id}, {"instance", name.instance}};
   constexpr std::string_view help = "Reported by the plugin";
   Instrument made{kind, nullptr, nullptr, nullptr};
@@ -79,27 +73,22 @@ HostRecord::Instrument HostRecord::make(const std::string& metricName, std::int3
   return made;
 }
 
-const HostRecord::Instruments* HostRecord::instruments(std::string_view metricName, std::int32_t kind) {
+const HostRecord::Instrument* HostRecord::instrument(std::string_view metricName, std::int32_t kind) {
   const std::lock_guard lock(metricsMutex_);
   const auto found = instruments_.find(metricName);
-  if (found != instruments_.end()) return found->second.front().kind == kind ? &found->second : nullptr;
+  if (found != instruments_.end()) return found->second.kind == kind ? &found->second : nullptr;
   if (instruments_.size() >= maxInstruments || kind < CK_METRIC_COUNTER || kind > CK_METRIC_TIMING)
     return nullptr;
-  Instruments made{make(std::string(metricName), kind)};
-  if (const std::string right = rightNameOf(name.kind, metricName, kind); right != metricName)
-    made.push_back(make(right, kind));
-  return &instruments_.emplace(metricName, std::move(made)).first->second;
+  return &instruments_.emplace(metricName, make(metricName, kind)).first->second;
 }
 
 void HostRecord::metric(std::string_view metricName, std::int32_t kind, double value) {
-  const Instruments* const all = instruments(metricName, kind);
-  if (all == nullptr)
+  const Instrument* const at = instrument(metricName, kind);
+  if (at == nullptr)
     return fault("metric", "one name with two kinds, an unknown kind, or more than 256 names");
-  for (const Instrument& at : *all) {
-    if (at.counter != nullptr && value >= 0) at.counter->add(value);
-    if (at.gauge != nullptr) at.gauge->set(value);
-    if (at.timing != nullptr) at.timing->observe(value);
-  }
+  if (at->counter != nullptr && value >= 0) at->counter->add(value);
+  if (at->gauge != nullptr) at->gauge->set(value);
+  if (at->timing != nullptr) at->timing->observe(value);
 }
 
 }  // namespace clusterkit

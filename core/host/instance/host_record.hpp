@@ -44,14 +44,13 @@ struct HostRecord {
     Gauge* gauge;
     Timing* timing;
   };
-  using Instruments = std::vector<Instrument>;
-  Instrument make(const std::string& metricName, std::int32_t kind);
-  const Instruments* instruments(std::string_view metricName, std::int32_t kind);
+  Instrument make(std::string_view metricName, std::int32_t kind);
+  const Instrument* instrument(std::string_view metricName, std::int32_t kind);
 
   static constexpr std::uint64_t closedBit = std::uint64_t{1} << 63;
   std::atomic<std::uint64_t> inside_{0};  // calls under way, and closedBit
   std::mutex metricsMutex_;
-  std::map<std::string, Instruments, std::less<>> instruments_;
+  std::map<std::string, Instrument, std::less<>> instruments_;
   HostRecord* nextRecord_ =
       nullptr;  // keeps tombstones reachable, so that a leak checker does not report them
 };

@@ -38,13 +38,6 @@ std::vector<fs::path> sharedObjectsIn(const fs::path& folder) {
   return found;
 }
 
-// The first release had no such plugin: a user's own one with this id goes on as before.
-bool givesWay(const PluginFile& file) {
-  const fs::path shipped = file.path.filename();
-  return shipped == "hooks-file.so" || shipped == "store-rocksdb.so" || shipped == "transport-tls.so" ||
-         shipped == "consensus-etcd.so";
-}
-
 // Of the plugins that are not in the main package.
 std::string packageHint(std::string_view role, std::string_view id) {
   const bool optional = (role == "store" && id == "rocksdb") || (role == "consensus" && id == "etcd");
@@ -53,9 +46,6 @@ std::string packageHint(std::string_view role, std::string_view id) {
   return ": install the package clusterkit-" + target + ", or in a source tree run scripts/build dev " +
          target + " (or release in place of dev)";
 }
-
-// Among files with the same role and id, the lowest rank wins.
-std::pair<bool, std::size_t> rankOf(const PluginFile* file) { return {givesWay(*file), file->place}; }
 
 bool offers(const PluginFile& file, std::string_view role, std::string_view id) {
   return file.notes &&
@@ -188,9 +178,9 @@ ResolvedPlugin PluginCatalog::resolve(std::string_view role, std::string_view id
   for (const PluginFile& file : files_)
     if (offers(file, role, id)) offering.push_back(&file);
   if (offering.empty()) refuseUnknown(role, id);
-  std::ranges::stable_sort(offering, {}, rankOf);
+  std::ranges::stable_sort(offering, {}, &PluginFile::place);
   const PluginFile* found = offering[0];
-  if (offering.size() > 1 && rankOf(found) == rankOf(offering[1])) {
+  if (offering.size() > 1 && found->place == offering[1]->place) {
     throw PluginRefused(std::string(role) + " plugin " + inQuotes(id) + " is in two files: " +
                         name(found->path) + " and " + name(offering[1]->path) + "; remove one of them");
   }

@@ -55,8 +55,8 @@ class PluginCatalog {
   const std::vector<std::string>& places() const { return places_; }
 
   // The component of a role ("sink") with this id. Throws PluginRefused: unknown id (with what was found,
-  // where it looked, and the nearest known id), two files in one place (a plugin that is newer than the first
-  // release gives way to a user's own), or a file that was refused (with its reason).
+  // where it looked, and the nearest known id), two files in one place, or a file that was refused (with
+  // its reason).
   ResolvedPlugin resolve(std::string_view role, std::string_view id) const;
 
   // Ids of a role in files that are ok.

@@ -11,8 +11,8 @@
 
 namespace clusterkit {
 
-// Returns true if the transport must change even at the cost of a pause, as it does in released versions.
-// Their configurations have no section such as [transport.tls]. It does not block.
+// Returns true if the transport must change even at the cost of a pause. It must if the configuration has
+// no section such as [transport.tls]. The function does not block.
 bool mayPauseForTransport(const Settings& settings);
 
 // Sets the former plugins and the options to record in `chosen`, and moves the configured transport to a

@@ -12,7 +12,6 @@ PluginNames RunningPlugins::names() const {
           changesConsensus ? chosen.consensus.component.id : ""};
 }
 
-// Older versions take the last plugin of a kind for the one that runs.
 std::vector<facade::PluginView> RunningPlugins::views(const ConsensusSwap* ofConsensus,
                                                       const TransportSwap* ofTransport) const {
   std::vector<facade::PluginView> all;

@@ -127,9 +127,8 @@ void LogNode::fill(ck_consensus_status& out) const {
   out.snapshot_index = replica.snapshot().index;
   out.config_index = members.index;
   out.elected_at = reported.leader != 0 ? numberOf(leadership.electedAt()) : 0;
-  if (out.size >= offsetof(ck_consensus_status, contact_at) + sizeof out.contact_at)
-    out.contact_at = numberOf(reader.isGood() ? context.health.contactAt().value_or(MonotonicTime())
-                                              : reader.view().surveyedAt);
+  out.contact_at = numberOf(reader.isGood() ? context.health.contactAt().value_or(MonotonicTime())
+                                            : reader.view().surveyedAt);
   out.member_count = members.all.size();
   out.voter_count = out.progress_count = 0;
   const MonotonicTime now = leadership.leads() ? context.clock() : MonotonicTime();

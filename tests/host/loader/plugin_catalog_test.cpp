@@ -91,15 +91,6 @@ TEST_F(Catalog, TheSameIdInTwoFilesIsAnErrorThatNamesBoth) {
   EXPECT_THAT(why, HasSubstr("/two.so"));
 }
 
-TEST_F(Catalog, AUsersOwnPluginGoesOnWhenANewOneIsShippedWithItsId) {
-  put("counter", "hooks-file");
-  EXPECT_EQ(scan().resolve("sink", "counter").file->path.filename(), "hooks-file.so");
-  put("counter", "a-users");
-  EXPECT_EQ(scan().resolve("sink", "counter").file->path.filename(), "a-users.so");
-  fs::rename(folder() / "a-users.so", folder() / "the-users.so");
-  EXPECT_EQ(scan().resolve("sink", "counter").file->path.filename(), "the-users.so");
-}
-
 TEST_F(Catalog, TheFirstPlaceWithAnIdWins) {
   const fs::path one = put("counter", "one"), two = put("counter", "two");
   PluginSearch ordered = search();
