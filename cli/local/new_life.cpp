@@ -46,7 +46,6 @@ std::string ofLocks(const ClusterState& copy, const ClusterState& restored) {
 std::string ofServices(const ClusterState& copy, const ClusterState& restored) {
   const std::string since = "services registered since " + rfc3339Seconds(copy.lastStamp) + " are unknown";
   if (restored.nodes.size() > 1) return since;
-  if (restored.level < 2) return since + "; those of the other nodes are dropped";
   if (restored.parkedServices.empty()) return since;
   return since + "; " + std::to_string(restored.parkedServices.size()) +
          " services of the other nodes come back when these join, and are critical until their checks pass";
@@ -66,19 +65,6 @@ std::string ofGroups(const ClusterState& copy, const ClusterState& restored) {
          rfc3339Seconds(copy.lastStamp) + " are unknown";
 }
 
-// Application stores of version 0.2.0 have no marks, and do not stop when the cluster forgets them.
-std::string ofOldStores(const ClusterState& copy) {
-  std::vector<std::string> nodes;
-  for (const auto& node : copy.nodes) {
-    const StoreRecord* store = copy.stores.find(node.key);
-    if (node.value->storeStart && (store == nullptr || (store->run == 0 && !store->byHooks)))
-      nodes.push_back(node.key);
-  }
-  if (nodes.empty()) return {};
-  return ". Application stores of version 0.2.0 would drop data, and those of " + someOf(nodes) +
-         " may be such: stop them before you start a node, and start them built with this version";
-}
-
 bool hadOnlyCopyHooks(const ClusterState& copy) {
   for (const auto& entry : copy.stores)
     if (reportsForItself(&entry.value)) return false;
@@ -96,7 +82,7 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
            "of " +
            someOf(awaitedApplications(restored)) +
            ", and of nodes that joined later. For stores that are lost: " +
-           "clusterkit promote --all --lose-writes" + ofOldStores(copy);
+           "clusterkit promote --all --lose-writes";
   if (restored.nodes.size() > 1)
     return "keep their owners; a node that has not joined within rebalance.grace loses its partitions";
   if (!isSafe(restored) && restored.level >= kRestoredOwnersLevel) {
@@ -135,11 +121,11 @@ std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterSta
                               {"services", ofServices(copy, restored)},
                               {"partitions", ofPartitions(copy, restored)}};
   if (!restored.groups.empty()) all.push_back({"groups", ofGroups(copy, restored)});
+  const bool mayKeep = restored.level > std::max(copy.level, kOldestLiveLevel);
+  const char* advice = mayKeep ? "; --keep-level lets those of version 0.8 run" : "";
   if (restored.level > copy.level)
     all.push_back({"versions", "the feature level rises from " + std::to_string(copy.level) + " to " +
-                                   std::to_string(restored.level) +
-                                   ", so older nodes are refused; --keep-level " +
-                                   "lets them run, without the protection of locks, services and stores"});
+                                   std::to_string(restored.level) + ", so older nodes are refused" + advice});
   return all;
 }
 

@@ -15,10 +15,10 @@ namespace {
 constexpr Duration kLeastLockWait = std::chrono::minutes(1);
 
 // Its members ran older versions, and none of them goes on: nobody has to agree.
-void raiseLevel(ClusterState& state) {
+void raiseLevel(ClusterState& state, FeatureLevel level) {
   std::vector<EventBody> untold;
   ApplyStep step{state, state.appliedIndex, state.appliedTerm, state.lastStamp, untold};
-  applyBody(step, RaiseLevel{kNewestLevel});
+  applyBody(step, RaiseLevel{level});
 }
 
 Duration lockWaitFor(const ClusterState& state) {
@@ -31,13 +31,8 @@ Duration lockWaitFor(const ClusterState& state) {
 
 ClusterState restoredState(ClusterState state, const NewLife& life) {
   if (!state.exists()) throw NotRestorable("there is no cluster in it");
-  if (!life.options.keepsLevel) raiseLevel(state);
-  if (state.level < kGuardedRecoveryLevel && life.options.lockWait.value_or(Duration{}) > Duration{})
-    throw NotRestorable("locks cannot wait below feature level 2");
-  if (state.level < kGuardedRecoveryLevel && life.options.keepsNodes)
-    throw NotRestorable("nodes cannot be kept below feature level 2");
-  const Duration lockWait =
-      state.level >= kGuardedRecoveryLevel ? life.options.lockWait.value_or(lockWaitFor(state)) : Duration{};
+  raiseLevel(state, life.options.keepsLevel ? kOldestLiveLevel : kNewestLevel);
+  const Duration lockWait = life.options.lockWait.value_or(lockWaitFor(state));
   const std::uint64_t missed = possiblyMissed(state.lastStamp, life.now);
   Command recovery;
   recovery.stamp = life.now;

@@ -24,7 +24,7 @@ class NotRestorable : public std::runtime_error {
 
 struct LifeOptions {
   std::optional<Duration> lockWait = {};  // none: as long as a holder may run, by what the state knows
-  // The state stays at its feature level, for older nodes. Below level 2 it forgets stores, services and lock holders.
+  // The state stays at its feature level, for older nodes, but rises at least to kOldestLiveLevel.
   bool keepsLevel = false;
   bool keepsNodes = false;  // all nodes stay, with their partitions and services
 };

@@ -49,16 +49,21 @@ TEST_F(RestoredLocks, AreLostByAStandbyThatHasTakenOneSinceTheBackup) {
   EXPECT_TRUE(state().sessions.empty()) << "it would go on renewing, and take itself for the holder";
 }
 
-TEST_F(RestoredLocks, OfAnOlderVersionWaitUnlessTheLevelIsKept) {
+TEST_F(RestoredLocks, OfAnOlderVersionWaitAlsoWhenTheLevelIsKept) {
   found(0x11, 1);
   const ClusterState backup = state();
   restore(backup, 1);
   EXPECT_EQ(state().level, kNewestLevel);
   EXPECT_EQ(state().lockWait, 1min);
   restore(backup, 1, {.keepsLevel = true});
-  EXPECT_EQ(state().level, 1u);
-  EXPECT_EQ(state().lockWait, 0s);
-  EXPECT_THROW(restore(backup, 1, {.lockWait = 5s, .keepsLevel = true}), NotRestorable);
+  EXPECT_EQ(state().level, kOldestLiveLevel);
+  EXPECT_EQ(state().lockWait, 1min);
+}
+
+TEST_F(RestoredLocks, KeepingTheLevelNeverLowersIt) {
+  found(0x11, kNewestLevel);
+  restore(ClusterState(state()), 1, {.keepsLevel = true});
+  EXPECT_EQ(state().level, kNewestLevel);
 }
 
 using RestoredServices = RestoredLocks;
