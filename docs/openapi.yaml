@@ -12,6 +12,7 @@ info:
     * HEAD is possible wherever GET is.
     * Every request may have the headers `X-ClusterKit-Cluster`, `X-ClusterKit-Seen-Index`, `X-ClusterKit-Members` and `X-ClusterKit-Path`.
     * An unknown query parameter is refused, and so is one that is given twice. Exception: `key` of `/v1/lookup` may be repeated.
+    * A JSON body may be nested 64 levels deep. Routes with large bodies also limit the number of JSON values; see `docs/reference/limits.md`.
     * An explicit status of an operation takes precedence over `4XX` and `5XX`.
     * `/ui/` is a page for browsers, and `/` leads a client there that accepts `text/html`. Its files need no token, and are no operations.
 
@@ -983,7 +984,7 @@ paths:
       tags: [values]
       operationId: transact
       summary: Conditions, then puts, deletes and reads; all or nothing
-      description: Each condition and operation needs its own permission. Keys and values may have 2 MiB, reads 4 MiB, and 5,000 values may be deleted.
+      description: Each condition and operation needs its own permission. Keys and values may have 2 MiB, reads 4 MiB, and 5,000 values may be deleted. The body may have 16,384 JSON values.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -4448,6 +4449,7 @@ components:
             nodes: {$ref: '#/components/schemas/Count'}
             health: {$ref: '#/components/schemas/HealthStatus'}
             feature_level: {$ref: '#/components/schemas/Count'}
+            migrating: {type: boolean, description: 'Present below feature level 7. Most routes then respond with 503 `not_ready`.'}
         last_sync: {$ref: '#/components/schemas/LastSync'}
         age_ms: *age
         uptime_ms: {type: integer, format: int64}

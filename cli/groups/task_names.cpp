@@ -26,7 +26,7 @@ std::string taskTextOf(std::istream& in, const std::string& source) {
     bytes += *at;
   }
   try {
-    return hasUtf16Mark(bytes) ? utf8From("UTF-16", bytes) : withoutUtf8Mark(bytes);
+    return decodeText(bytes);
   } catch (const EncodingError& error) {
     throw UsageError(source + ":" + std::to_string(error.line) + ": " + error.what());
   }

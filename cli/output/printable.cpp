@@ -11,23 +11,16 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr unsigned kReplacementCharacter = 0xfffd;
-
 struct Character {
   std::string_view bytes;
-  unsigned point = kReplacementCharacter;
-  bool wellFormed = false;
+  unsigned point;
+  bool wellFormed;
 };
 
 Character takeCharacter(std::string_view& text) {
-  const std::size_t length = utf8SequenceLength(text);
-  Character taken{text.substr(0, std::max<std::size_t>(length, 1))};
+  const auto [point, length] = firstUtf8Character(text);
+  const Character taken{text.substr(0, std::max<std::size_t>(length, 1)), point, length > 0};
   text.remove_prefix(taken.bytes.size());
-  if (length == 0) return taken;
-  taken.wellFormed = true;
-  taken.point = static_cast<unsigned char>(taken.bytes[0]) & (length == 1 ? 0x7fU : 0x7fU >> length);
-  for (const char next : taken.bytes.substr(1))
-    taken.point = taken.point << 6 | (static_cast<unsigned char>(next) & 0x3fU);
   return taken;
 }
 

@@ -31,16 +31,11 @@ ExportedValue parseExportedValue(const JsonBody& entry, const std::string& prefi
 }
 
 std::vector<JsonBody> parseEntries(std::string_view text, const std::string& name) try {
-  const std::string utf8 = hasUtf16Mark(text) ? utf8From("UTF-16", text) : withoutUtf8Mark(std::string(text));
-  if (const std::string place = findJsonSyntaxError(utf8); !place.empty())
-    throw UsageError(name + " is not an export: " + place);
-  const JsonBody whole("{\"entries\":" + utf8 + "}");  // JsonBody parses only objects.
-  whole.allowOnly({"entries"});
-  return whole.objects("entries");
+  return JsonBody::parseArray(decodeText(text));
 } catch (const EncodingError& error) {
   throw UsageError(name + " " + error.what());
-} catch (const JsonError&) {
-  throw UsageError(name + R"( is not an export: expected JSON such as [{"key":"a","value":"Base64"}])");
+} catch (const JsonError& error) {
+  throw UsageError(name + R"( is not an export such as [{"key":"a","value":"Base64"}]: )" + error.what());
 }
 
 }  // namespace

@@ -78,18 +78,18 @@ void addOperation(JsonText& json, std::string_view line) {
   words.erase(words.begin());
   json.beginObject();
   if (verb == "put") {
-    const Arguments put("txn: put", "KEY VALUE [--ttl TIME]", Words::Keys, words);
+    const Arguments put("txn: put", "KEY VALUE [--ttl TIME]", Words::Any, words);
     const auto ttl = put.value("--ttl");
     if (ttl && !parseDuration(*ttl))
       throw UsageError("--ttl " + inQuotes(*ttl) + ": expected a time such as 30s or 2m");
     writeValueBytes(json.field("put", checkedKey(put.word(0))), put.word(1));
     if (ttl) json.field("ttl", *ttl);
   } else if (verb == "del" || verb == "delete") {
-    const Arguments del("txn: del", "KEY [--prefix]", Words::Keys, words);
+    const Arguments del("txn: del", "KEY [--prefix]", Words::Any, words);
     if (del.word(0).empty()) throw UsageError("the key is empty");
     json.field(del.has("--prefix") ? "delete_prefix" : "delete", checkedKey(del.word(0)));
   } else if (verb == "get") {
-    json.field("get", checkedKey(Arguments("txn: get", "KEY", Words::Keys, words).word(0)));
+    json.field("get", checkedKey(Arguments("txn: get", "KEY", Words::Any, words).word(0)));
   } else {
     throw UsageError(inQuotes(verb) + " is not an operation: expected put, del or get");
   }
@@ -99,12 +99,8 @@ void addOperation(JsonText& json, std::string_view line) {
 }  // namespace
 
 std::string parseTransaction(std::string_view text, const std::string& name) {
-  const std::string whole = withoutUtf8Mark(std::string(text));
-  if (trimmed(whole).starts_with('{')) {
-    if (const std::string place = findJsonSyntaxError(whole); !place.empty())
-      throw CommandFailed(1, name + ", " + place);  // A node's refusal has the same exit code.
-    return whole;
-  }
+  const std::string whole = withoutUtf8Mark(text);
+  if (trimmed(whole).starts_with('{')) return whole;  // The node validates it.
   if (trimmed(whole).empty()) throw UsageError(name + " has no transaction; see clusterkit help txn");
   enum class Part : std::uint8_t { Conditions, Operations, Otherwise } part = Part::Conditions;
   JsonText conditions, operations;

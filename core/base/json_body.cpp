@@ -14,117 +14,51 @@
 namespace clusterkit {
 namespace {
 
-// Walks through a text that was refused, because Poco's parser does not say where the error is. A function
-// that returns false has stopped at the error.
-class SyntaxScanner {
+// Builds Poco's tree, and stops the parser when the tree has too many values.
+class CountingHandler final : public Poco::JSON::ParseHandler {
  public:
-  explicit SyntaxScanner(std::string_view text) : rest_(text) {}
+  CountingHandler(bool keepsOrder, std::size_t maxValues) : ParseHandler(keepsOrder), maxValues_(maxValues) {}
 
-  std::size_t bytesLeft() const { return rest_.size(); }
-  // Returns what is expected at the first error, or an empty string.
-  std::string scan() {
-    std::string closers;
-    do {
-      if (closers.ends_with('}')) {
-        if (!token('"')) return "a field name in double quotes";
-        if (!restOfString()) return kRestOfString;
-        if (!token(':')) return "':'";
-      }
-      if (const char closer = token('{') ? '}' : token('[') ? ']' : ' '; closer != ' ') {
-        closers += closer;
-        if (!token(closer)) continue;
-        closers.pop_back();
-      } else if (token('"')) {
-        if (!restOfString()) return kRestOfString;
-      } else if (!word("true") && !word("false") && !word("null") && !number()) {
-        return "a value";
-      }
-      while (!closers.empty() && token(closers.back())) closers.pop_back();
-      if (!closers.empty() && !token(',')) return std::string("',' or '") + closers.back() + "'";
-    } while (!closers.empty());
-    skip(kBlanks);
-    return rest_.empty() ? "" : "the end of the text";
-  }
+  void startObject() override { count(), ParseHandler::startObject(); }
+  void startArray() override { count(), ParseHandler::startArray(); }
+  void null() override { count(), ParseHandler::null(); }
+  void value(int number) override { add(number); }
+  void value(unsigned number) override { add(number); }
+  void value(Poco::Int64 number) override { add(number); }
+  void value(Poco::UInt64 number) override { add(number); }
+  void value(double number) override { add(number); }
+  void value(bool flag) override { add(flag); }
+  void value(const std::string& text) override { add(text); }
 
  private:
-  static constexpr const char* kRestOfString = "a closing quote, a printable character or a valid escape";
-  static constexpr std::string_view kBlanks = " \t\r\n", kDecimal = "0123456789";
-
-  std::size_t skip(std::string_view characters, std::size_t limit = std::string_view::npos) {
-    const std::string_view front = rest_.substr(0, limit);
-    const std::size_t count = std::min(front.find_first_not_of(characters), front.size());
-    rest_.remove_prefix(count);
-    return count;
-  }
-  bool word(std::string_view text) {
-    if (!rest_.starts_with(text)) return false;
-    rest_.remove_prefix(text.size());
-    return true;
-  }
-  bool token(char c) {
-    skip(kBlanks);
-    return word({&c, 1});
-  }
-  bool number() {
-    word("-");
-    if (!word("0") && skip(kDecimal) == 0) return false;
-    if (word(".") && skip(kDecimal) == 0) return false;
-    if (skip("eE", 1) == 0) return true;
-    skip("+-", 1);
-    return skip(kDecimal) > 0;
-  }
-  bool restOfString() {
-    while (!rest_.empty() && static_cast<unsigned char>(rest_.front()) >= ' ') {
-      const char c = rest_.front();
-      rest_.remove_prefix(1);
-      if (c == '"') return true;
-      if (c != '\\') continue;
-      if (word("u") ? skip("0123456789abcdefABCDEF", 4) < 4 : skip("\"\\/bfnrt", 1) == 0) return false;
-    }
-    return false;
+  void add(const auto& scalar) { count(), ParseHandler::value(scalar); }
+  void count() {
+    if (++values_ > maxValues_)
+      throw TooManyJsonValues("the JSON has more than " + std::to_string(maxValues_) + " values");
   }
 
-  std::string_view rest_;
+  std::size_t values_ = 0, maxValues_;
 };
 
-[[noreturn]] void refuseJsonText(std::string_view text, const std::string& problem) {
-  const std::string place = findJsonSyntaxError(text);
-  throw JsonError(place.empty() ? problem : problem + ": " + place);
+// `Tree` is Poco's object or array. Poco enforces the depth, and refuses data after the first value.
+template <class Tree>
+Tree::Ptr parseTree(std::string_view text, JsonBody::Names names, std::size_t maxDepth,
+                    std::size_t maxValues) try {
+  constexpr bool kIsObject = std::is_same_v<Tree, Poco::JSON::Object>;
+  if (!isUtf8(text)) throw JsonError("the JSON is not valid UTF-8");
+  if (!trimmed(text).starts_with(kIsObject ? '{' : '['))
+    throw JsonError(kIsObject ? "the body must be one JSON object" : "the JSON must be an array");
+  Poco::JSON::Parser parser(new CountingHandler(names == JsonBody::Names::InOrder, maxValues));
+  parser.setDepth(maxDepth);
+  return parser.parse(std::string(text)).extract<typename Tree::Ptr>();
+} catch (const Poco::Exception& error) {
+  constexpr std::size_t kMaxReason = 120;  // Poco quotes a number of any length.
+  throw JsonError("the JSON is invalid: " + oneLine(cutUtf8(error.message(), kMaxReason)));
 }
 
-// Poco's parser builds a tree and destroys it by recursion: what is too deep must not get that far. It also
-// ignores what follows the first value.
-void checkShape(std::string_view text, std::size_t maxDepth) {
-  if (!isUtf8(text)) throw JsonError("the body is not valid UTF-8");
-  std::size_t depth = 0;
-  bool inString = false, ended = false;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (inString) {
-      if (c == '\\') ++i;
-      if (c == '"') inString = false;
-      continue;
-    }
-    const bool blank = c == ' ' || c == '\t' || c == '\r' || c == '\n';
-    if (ended && !blank) refuseJsonText(text, "the body has data after its JSON object");
-    if (c == '"') inString = true;
-    if ((c == '{' || c == '[') && ++depth > maxDepth) {
-      throw JsonError("the JSON is nested deeper than " + std::to_string(maxDepth));
-    }
-    if ((c == '}' || c == ']') && (depth == 0 || --depth == 0)) ended = true;
-  }
-  if (!ended || text.find('{') != text.find_first_not_of(" \t\r\n"))
-    refuseJsonText(text, "the body must be one JSON object");
-}
-
-Poco::JSON::Object::Ptr parseObject(std::string_view text, JsonBody::Names names, std::size_t maxDepth) {
-  checkShape(text, maxDepth);
-  try {
-    Poco::JSON::Parser parser(new Poco::JSON::ParseHandler(names == JsonBody::Names::InOrder));
-    return parser.parse(std::string(text)).extract<Poco::JSON::Object::Ptr>();
-  } catch (const Poco::Exception&) {
-    refuseJsonText(text, "the body is not valid JSON");
-  }
+Poco::JSON::Object::Ptr parseObject(std::string_view text, JsonBody::Names names, std::size_t maxDepth,
+                                    std::size_t maxValues = SIZE_MAX) {
+  return parseTree<Poco::JSON::Object>(text.empty() ? "{}" : text, names, maxDepth, maxValues);
 }
 
 void writeValue(JsonText& json, const Poco::Dynamic::Var& value) {
@@ -147,17 +81,6 @@ void writeValue(JsonText& json, const Poco::Dynamic::Var& value) {
 
 }  // namespace
 
-std::string findJsonSyntaxError(std::string_view text) {
-  SyntaxScanner scanner(text);
-  const std::string expected = scanner.scan();
-  if (expected.empty()) return {};
-  const std::string_view before = text.substr(0, text.size() - scanner.bytesLeft());
-  const auto beginsCharacter = [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; };
-  const auto column = std::ranges::count_if(before.substr(before.rfind('\n') + 1), beginsCharacter) + 1;
-  return "line " + std::to_string(std::ranges::count(before, '\n') + 1) + ", column " +
-         std::to_string(column) + ": expected " + expected;
-}
-
 struct JsonBody::Value {
   Poco::JSON::Object::Ptr object;
   Names names = Names::Exact;
@@ -178,8 +101,22 @@ struct JsonBody::Value {
 };
 
 JsonBody::JsonBody(std::string_view text, Names names, std::size_t maxDepth)
-    : value_(
-          std::make_shared<Value>(Value{parseObject(text.empty() ? "{}" : text, names, maxDepth), names})) {}
+    : value_(std::make_shared<Value>(Value{parseObject(text, names, maxDepth), names})) {}
+
+JsonBody JsonBody::parseLimited(std::string_view text, std::size_t maxValues) {
+  return {std::make_shared<Value>(Value{parseObject(text, Names::Exact, kMaxJsonDepth, maxValues)}), ""};
+}
+
+std::vector<JsonBody> JsonBody::parseArray(std::string_view text, std::size_t maxValues) {
+  const auto array = parseTree<Poco::JSON::Array>(text, Names::Exact, kMaxJsonDepth, maxValues);
+  std::vector<JsonBody> all;
+  for (const Poco::Dynamic::Var& element : *array) {
+    if (element.type() != typeid(Poco::JSON::Object::Ptr))
+      throw JsonError("the array must hold only objects");
+    all.push_back({std::make_shared<Value>(Value{element.extract<Poco::JSON::Object::Ptr>()}), ""});
+  }
+  return all;
+}
 
 void JsonBody::refuse(std::string_view name, const std::string& problem) const {
   throw JsonError("field " + path_ + std::string(name) + " " + problem);

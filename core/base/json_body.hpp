@@ -24,9 +24,11 @@ class JsonError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Returns the place and kind of the first syntax error in a JSON text, such as "line 3, column 7: expected
-// ':'", or an empty string if there is none. Columns count characters.
-std::string findJsonSyntaxError(std::string_view text);
+// The text has more values than its reader allows.
+class TooManyJsonValues : public JsonError {
+ public:
+  using JsonError::JsonError;
+};
 
 class JsonBody {
  public:
@@ -36,6 +38,11 @@ class JsonBody {
 
   // An empty text counts as {}.
   explicit JsonBody(std::string_view text, Names names = Names::Exact, std::size_t maxDepth = kMaxJsonDepth);
+  // The next two throw TooManyJsonValues as soon as they have read more than `maxValues` values, because a value
+  // takes up to 150 times more memory than its text. Each object, array, string, number, boolean and null counts.
+  static JsonBody parseLimited(std::string_view text, std::size_t maxValues);
+  static std::vector<JsonBody> parseArray(std::string_view text,
+                                          std::size_t maxValues = SIZE_MAX);  // of objects
 
   bool has(std::string_view name) const;
   void allowOnly(std::initializer_list<std::string_view> names) const;  // refuses any other field

@@ -1,6 +1,7 @@
 #include "base/text.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/hex.hpp>
 #include <charconv>
 
 #include "base/utf8.hpp"
@@ -9,7 +10,6 @@ namespace clusterkit {
 namespace {
 
 constexpr std::size_t kLongestQuote = 80;
-constexpr std::string_view kHexDigits = "0123456789abcdef";
 
 bool isBlank(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
 
@@ -23,9 +23,7 @@ std::string oneLine(std::string_view text) {
     const auto c = static_cast<unsigned char>(text.front());
     const std::size_t length = utf8SequenceLength(text);
     if (length == 0 || c < 0x20 || c == 0x7F) {
-      out += "\\x";
-      out += kHexDigits[c >> 4];
-      out += kHexDigits[c & 15];
+      out += "\\x" + hexOfBytes(text.substr(0, 1));
       text.remove_prefix(1);
     } else {
       out += text.substr(0, length);
@@ -118,25 +116,13 @@ std::optional<std::uint64_t> parseHex64(std::string_view text) {
   return whole && text.size() <= 16 ? std::optional(number) : std::nullopt;
 }
 
-std::string hexOfBytes(std::string_view bytes) {
-  static constexpr char kDigits[] = "0123456789abcdef";
-  std::string text;
-  for (const char c : bytes) {
-    text += kDigits[static_cast<unsigned char>(c) >> 4];
-    text += kDigits[static_cast<unsigned char>(c) & 15];
-  }
-  return text;
-}
+std::string hexOfBytes(std::string_view bytes) { return boost::algorithm::hex_lower(std::string(bytes)); }
 
 std::optional<std::string> bytesOfHex(std::string_view text) {
-  std::string bytes;
-  if (text.size() % 2 != 0) return std::nullopt;
-  for (std::size_t i = 0; i < text.size(); i += 2) {
-    const auto byte = parseHex64(text.substr(i, 2));
-    if (!byte) return std::nullopt;
-    bytes += static_cast<char>(*byte);
-  }
-  return bytes;
+  // Boost would throw, and any DNS query can bring such a text.
+  if (text.size() % 2 != 0 || text.find_first_not_of("0123456789abcdefABCDEF") != text.npos)
+    return std::nullopt;
+  return boost::algorithm::unhex(std::string(text));
 }
 
 }  // namespace clusterkit

@@ -12,14 +12,14 @@ struct EncodingError : std::invalid_argument {
   std::size_t line;  // The line with the error, counted from 1.
 };
 
-// Converts the bytes to UTF-8. `encoding` is a name of iconv(1), such as "UTF-16" or "ISO-8859-1". Throws
-// EncodingError if the encoding is unknown or the bytes are not valid in it.
-std::string utf8From(const std::string& encoding, std::string_view bytes);
+// Returns the text in UTF-8 without a byte-order mark. Bytes with the mark of UTF-16 are read as that, and all others
+// in `encoding`, which is a name of iconv(1) in lower case. Throws EncodingError if the encoding is unknown or the bytes are not
+// valid in it. UTF-8 is passed on unchecked.
+std::string decodeText(std::string_view bytes, std::string encoding = "utf-8");
 
 // Returns whether the bytes begin with a byte-order mark of UTF-16, as Windows writes one.
 bool hasUtf16Mark(std::string_view bytes);
 
-bool hasUtf8Mark(std::string_view bytes);
-std::string withoutUtf8Mark(const std::string& text);
+std::string withoutUtf8Mark(std::string_view text);
 
 }  // namespace clusterkit

@@ -14,13 +14,20 @@ struct Unit {
   std::int64_t scale;
 };
 
-constexpr std::array<Unit, 7> kDurationUnits{{{"d", 86'400'000'000'000},
+// Formatting takes the first unit that divides the value. The last two are the micro sign and the Greek mu.
+constexpr std::array<Unit, 9> kDurationUnits{{{"d", 86'400'000'000'000},
                                               {"h", 3'600'000'000'000},
                                               {"m", 60'000'000'000},
                                               {"s", 1'000'000'000},
                                               {"ms", 1'000'000},
                                               {"us", 1'000},
-                                              {"ns", 1}}};
+                                              {"ns", 1},
+                                              {"\u00B5s", 1'000},
+                                              {"\u03BCs", 1'000}}};
+constexpr auto kUnitsWithoutDays = std::span(kDurationUnits).subspan<1>();
+
+// Go allows ".5" and "5.", and drops a fraction of the smallest unit instead of refusing it.
+enum class NumberSyntax : std::uint8_t { Exact, Go };
 
 // Binary units come first: formatting takes the first one that divides the value.
 constexpr std::array<Unit, 9> kSizeUnits{{{"TiB", std::int64_t{1} << 40},
@@ -46,7 +53,8 @@ std::string_view takeDigits(std::string_view& text) {
 }
 
 // digits.fraction * scale in exact integer arithmetic; nothing where it overflows or is no whole number.
-std::optional<std::int64_t> scaled(std::string_view digits, std::string_view fraction, std::int64_t scale) {
+std::optional<std::int64_t> scaled(std::string_view digits, std::string_view fraction, std::int64_t scale,
+                                   NumberSyntax syntax) {
   std::int64_t value = 0;
   for (const char c : digits) {
     if (__builtin_mul_overflow(value, 10, &value) || __builtin_add_overflow(value, c - '0', &value))
@@ -54,6 +62,7 @@ std::optional<std::int64_t> scaled(std::string_view digits, std::string_view fra
   }
   if (__builtin_mul_overflow(value, scale, &value)) return std::nullopt;
   while (!fraction.empty() && fraction.back() == '0') fraction.remove_suffix(1);
+  if (syntax == NumberSyntax::Go) fraction = fraction.substr(0, 18);
   if (fraction.size() > 18) return std::nullopt;  // no unit is that fine
   Wide part = 0;
   Wide whole = 1;
@@ -62,25 +71,36 @@ std::optional<std::int64_t> scaled(std::string_view digits, std::string_view fra
     whole *= 10;
   }
   part *= static_cast<std::uint64_t>(scale);
-  if (part % whole != 0) return std::nullopt;
+  if (syntax == NumberSyntax::Exact && part % whole != 0) return std::nullopt;
   if (__builtin_add_overflow(value, static_cast<std::int64_t>(part / whole), &value)) return std::nullopt;
   return value;
 }
 
-template <std::size_t N>
-std::optional<std::int64_t> parseWithUnit(std::string_view text, const std::array<Unit, N>& units) {
+std::optional<std::int64_t> parseWithUnit(std::string_view text, std::span<const Unit> units,
+                                          NumberSyntax syntax = NumberSyntax::Exact) {
   const auto digits = takeDigits(text);
-  if (digits.empty()) return std::nullopt;
-  std::string_view fraction;
-  if (!text.empty() && text.front() == '.') {
-    text.remove_prefix(1);
-    fraction = takeDigits(text);
-    if (fraction.empty()) return std::nullopt;
-  }
+  const bool hasPoint = text.starts_with('.');
+  if (hasPoint) text.remove_prefix(1);
+  const auto fraction = takeDigits(text);
+  if (digits.empty() && fraction.empty()) return std::nullopt;
+  if (syntax == NumberSyntax::Exact && hasPoint && (digits.empty() || fraction.empty())) return std::nullopt;
   for (const Unit& unit : units) {
-    if (unit.name == text) return scaled(digits, fraction, unit.scale);
+    if (unit.name == text) return scaled(digits, fraction, unit.scale, syntax);
   }
   return std::nullopt;
+}
+
+std::optional<Duration> sumOfParts(std::string_view text, std::span<const Unit> units, NumberSyntax syntax) {
+  constexpr std::string_view kOfNumber = "0123456789.";
+  if (text == "0") return Duration(0);
+  std::int64_t sum = 0;
+  do {
+    const auto part = text.substr(0, text.find_first_of(kOfNumber, text.find_first_not_of(kOfNumber)));
+    text.remove_prefix(part.size());
+    const auto nanoseconds = parseWithUnit(part, units, syntax);
+    if (!nanoseconds || __builtin_add_overflow(sum, *nanoseconds, &sum)) return std::nullopt;
+  } while (!text.empty());
+  return Duration(sum);
 }
 
 std::string formatWithUnit(std::int64_t value, std::span<const Unit> units) {
@@ -93,19 +113,11 @@ std::string formatWithUnit(std::int64_t value, std::span<const Unit> units) {
 }  // namespace
 
 std::optional<Duration> parseDuration(std::string_view text) {
-  if (text == "0") return Duration(0);
-  if (text.empty()) return std::nullopt;
-  std::int64_t sum = 0;
-  while (!text.empty()) {
-    const std::size_t unitAt = text.find_first_not_of("0123456789.");
-    if (unitAt == std::string_view::npos) return std::nullopt;
-    std::string part(text.substr(0, text.find_first_of("0123456789", unitAt)));
-    text.remove_prefix(part.size());
-    if (part.substr(unitAt) == "\u00B5s") part.replace(unitAt, std::string::npos, "us");
-    const auto nanoseconds = parseWithUnit(part, kDurationUnits);
-    if (!nanoseconds || __builtin_add_overflow(sum, *nanoseconds, &sum)) return std::nullopt;
-  }
-  return Duration(sum);
+  return sumOfParts(text, kDurationUnits, NumberSyntax::Exact);
+}
+
+std::optional<Duration> parseGoDuration(std::string_view text) {
+  return sumOfParts(text, kUnitsWithoutDays, NumberSyntax::Go);
 }
 
 std::optional<std::int64_t> parseSize(std::string_view text) {
@@ -144,9 +156,8 @@ std::optional<bool> parseBoolean(std::string_view text) {
 }
 
 std::string formatDuration(Duration value) {
-  constexpr std::size_t kHours = 1;  // never in days: programs read what settings are
-  return value == Duration::zero() ? "0s"
-                                   : formatWithUnit(value.count(), std::span(kDurationUnits).subspan(kHours));
+  // Programs read these texts, and Go's parser knows no days.
+  return value == Duration::zero() ? "0s" : formatWithUnit(value.count(), kUnitsWithoutDays);
 }
 
 // Round thousands read better in decimal units (1MB, not 1000000B), powers of two in binary ones.

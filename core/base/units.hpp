@@ -15,6 +15,8 @@ namespace clusterkit {
 // allowed ("1.5s") where it is a whole number of nanoseconds. Only "0" needs no unit. Negative and
 // overflowing values are refused.
 std::optional<Duration> parseDuration(std::string_view text);
+// Parses as Go does, for Consul's clients: it takes ".5s", drops fractions of a nanosecond, and refuses d.
+std::optional<Duration> parseGoDuration(std::string_view text);
 
 // Parses a number of bytes, or a number with one unit of B, KiB, MiB, GiB, TiB (1024) or kB, MB, GB, TB
 // (1000). Kubernetes' Ki, Mi, Gi and Ti are accepted too. The result is at most 2^63-1.

@@ -89,10 +89,8 @@ std::string declaredEncoding(std::string_view bytes) {
   return std::string(declaration.substr(open + 1, close - open - 1));
 }
 
-// Returns the name of the encoding in lower case.
-std::string encodingOf(std::string_view bytes, ConfigFormat format) {
-  if (hasUtf16Mark(bytes)) return "utf-16";
-  if (format == ConfigFormat::Ini || hasUtf8Mark(bytes)) return "utf-8";
+// Returns the name of the encoding in lower case. Poco's XML parser knows neither Shift_JIS nor KOI8-R.
+std::string encodingOfXml(std::string_view bytes) {
   // XML may be UTF-16 without a mark; its first character is a <.
   if (bytes.starts_with(std::string_view("<\0", 2))) return "utf-16le";
   if (bytes.starts_with(std::string_view("\0<", 2))) return "utf-16be";
@@ -114,10 +112,9 @@ std::string readConfigBytes(const fs::path& path, const std::string& file) {
 }
 
 std::string configText(const std::string& bytes, ConfigFormat format, const std::string& file) {
-  const std::string encoding = encodingOf(bytes, format);
   std::string text;
   try {
-    text = encoding == "utf-8" ? withoutUtf8Mark(bytes) : utf8From(encoding, bytes);
+    text = decodeText(bytes, format == ConfigFormat::Xml ? encodingOfXml(bytes) : "utf-8");
   } catch (const EncodingError& error) {
     fail(file + ":" + std::to_string(error.line), error.what());
   }

@@ -4,7 +4,6 @@
 
 #include "api/common/list_size.hpp"
 #include "api/common/session_permissions.hpp"
-#include "base/go_duration.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/model/services.hpp"

@@ -7,8 +7,9 @@
 #include <optional>
 #include <stdexcept>
 
-#include "base/go_duration.hpp"
 #include "base/text.hpp"
+#include "base/units.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
 #include "discovery/queries.hpp"
 #include "dns/group_names.hpp"
@@ -92,7 +93,7 @@ std::vector<std::string> textsOfNode(const ClusterState& state, std::string_view
 Answer Zone::answer(const ClusterState& state, const Question& question) {
   const Name& name = question.name;
   if (!endsWith(name, options_.domain)) return pointer(state, question);
-  if (!state.exists()) return {Code::ServFail};
+  if (!state.exists() || isMigrating(state)) return {Code::ServFail};
   if (name.size() == options_.domain.size()) return apex(state, question);
   const Place place = placeOf(name);
   const Name domain(place.suffix.begin() + 1, place.suffix.end());
@@ -214,7 +215,7 @@ Answer Zone::apex(const ClusterState& state, const Question& question) const {
 Answer Zone::pointer(const ClusterState& state, const Question& question) {
   const std::string address = reversedAddress(question.name);
   if (address.empty()) return {Code::Refused};
-  if (!state.exists()) return {Code::ServFail};
+  if (!state.exists() || isMigrating(state)) return {Code::ServFail};
   const std::vector<std::string>& nodes = names_.nodesAt(state, address);
   if (nodes.empty()) return {Code::Refused};
   Answer answer;

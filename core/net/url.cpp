@@ -1,5 +1,7 @@
 #include "net/url.hpp"
 
+#include <Poco/URI.h>
+
 #include <algorithm>
 #include <charconv>
 
@@ -22,12 +24,10 @@ bool isScheme(std::string_view written, std::string_view lowerCase) {
 
 // Servers write blanks and UTF-8 into a Location, which browsers and curl encode.
 std::string withBytesEncoded(std::string_view reference) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string encoded;
   for (const char c : reference) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte == ' ' || byte > 0x7f)
-      encoded.append({'%', kDigits[byte / 16], kDigits[byte % 16]});
+    if (c == ' ' || static_cast<unsigned char>(c) > 0x7f)
+      Poco::URI::encode({c}, "", encoded);
     else
       encoded += c;
   }

@@ -30,7 +30,6 @@ struct Url {
   Address server;
   std::string target = "/";  // path and query
 
-  bool sameServer(const Url& other) const { return secure == other.secure && server == other.server; }
   // Returns the value of the Host header, which omits the scheme's default port.
   std::string authority() const;
 };

@@ -9,7 +9,6 @@ namespace clusterkit {
 
 namespace {
 
-// In alphabetical order of their names.
 std::array<const PlacementStrategy*, 2> strategies() {
   static const BalancedStrategy balanced;
   static const RendezvousStrategy rendezvous;
@@ -23,12 +22,6 @@ const PlacementStrategy* findPlacementStrategy(std::string_view name) {
     if (strategy->name() == name) return strategy;
   }
   return nullptr;
-}
-
-std::vector<std::string_view> placementStrategyNames() {
-  std::vector<std::string_view> names;
-  for (const PlacementStrategy* strategy : strategies()) names.push_back(strategy->name());
-  return names;
 }
 
 }  // namespace clusterkit

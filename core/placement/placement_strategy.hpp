@@ -64,7 +64,5 @@ class PlacementStrategy {
 
 // "balanced" or "rendezvous-md5"; null for any other name. The object lives for ever.
 const PlacementStrategy* findPlacementStrategy(std::string_view name);
-// In alphabetical order, for messages.
-std::vector<std::string_view> placementStrategyNames();
 
 }  // namespace clusterkit

@@ -206,6 +206,7 @@ TEST_F(ConfigFile, WhatWindowsSavesIsRead) {
   for (const auto& [name, text] : std::map<std::string, std::string>{
            {"a.INI", ini},
            {"b.ini", utf16(ini)},
+           {"big-endian.ini", std::string("\xFE\xFF\0", 3) + utf16(ini).substr(2, 2 * ini.size() - 1)},
            {"mac.ini", "[node]\rid = n1\r"},
            {"c.XML", utf16("<?xml version=\"1.0\" encoding=\"utf-16\"?>" + xml)},
            {"d.xml", utf16(xml).substr(2)},
@@ -226,6 +227,7 @@ TEST_F(ConfigFile, XmlIsReadInTheEncodingThatItDeclares) {
   EXPECT_EQ(nameIn("ISO-8859-1", "K\xF6ln"), "K\xC3\xB6ln");
   EXPECT_EQ(nameIn("windows-1252", "5 \x80"), "5 \xE2\x82\xAC");
   EXPECT_EQ(nameIn("Shift_JIS", "\x93\x8C"), "\xE6\x9D\xB1");
+  EXPECT_EQ(nameIn("KOI8-R", "\xF1"), "\xD0\xAF");
   EXPECT_THAT(errorOf([&] { nameIn("klingon", "x"); }), HasSubstr("a.xml:1: is in the encoding 'klingon'"));
 }
 

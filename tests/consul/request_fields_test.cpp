@@ -1,5 +1,5 @@
 // Every field and parameter that the port accepts takes effect. The others are refused.
-#include "base/go_duration.hpp"
+#include "base/units.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/wire/check_definition.hpp"
 #include "consul_fixture.hpp"

@@ -58,6 +58,9 @@ TEST_F(ConsulTransactions, ReadsWhatItHasJustWritten) {
 TEST_F(ConsulTransactions, WhatIsNoTransactionIsRefused) {
   EXPECT_EQ(put("txn", "{}").status, 400);
   EXPECT_EQ(run(std::vector(129, op(R"("Verb":"set","Key":"a")"))).status, 413);
+  const auto huge = run(std::vector<std::string>(20'000, "{}"));
+  EXPECT_EQ(huge.status, 413);
+  EXPECT_THAT(huge.body, testing::HasSubstr("too many operations: the JSON has more than 16384 values"));
   EXPECT_EQ(run({op(R"("Verb":"paint","Key":"a")")}).body, "unknown KV verb \"paint\"");
   EXPECT_EQ(run({op(R"("Verb":"set","Key":"a","Value":"???")")}).status, 400);
   EXPECT_EQ(run({R"({"Node":{}})"}).status, 400);

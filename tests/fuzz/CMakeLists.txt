@@ -10,7 +10,7 @@ if(fuzzing)
 else()
   clusterkit_glob(seeds seeds)
   clusterkit_test(fuzz_corpus LABEL unit
-    SOURCES replay_test.cpp ${seeds}
+    SOURCES replay_test.cpp ${seeds} ../config/config_sample.cpp
     LINK clusterkit_config raft_test_support)
   target_compile_definitions(fuzz_corpus PRIVATE CLUSTERKIT_FUZZ_DIR="${CMAKE_CURRENT_SOURCE_DIR}")
 endif()

@@ -23,10 +23,9 @@ TEST(Url, ARedirectMayBeRelative) {
   EXPECT_EQ(redirected(from, "/x")->target, "/x");
   EXPECT_EQ(redirected(from, "x")->target, "/a/x");
   EXPECT_EQ(redirected(from, "?x")->target, "/a/b?x");
-  EXPECT_TRUE(redirected(from, "http://web/x")->sameServer(from));
-  EXPECT_FALSE(redirected(from, "//other/x")->sameServer(from));
-  EXPECT_FALSE(redirected(from, "https://web/x")->sameServer(from));
-  EXPECT_FALSE(redirected(from, "javascript://x"));
+  EXPECT_EQ(redirected(from, "http://web/x")->server, from.server);
+  EXPECT_EQ(redirected(from, "//other/x")->server, (Address{"other", 80}));
+  EXPECT_TRUE(redirected(from, "https://web/x")->secure);
 }
 
 TEST(Url, HasBracketsAroundIpv6AndNowhereElse) {

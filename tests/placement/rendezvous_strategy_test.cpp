@@ -51,7 +51,6 @@ TEST(PlacementStrategies, AreFoundByNameOnly) {
   EXPECT_EQ(findPlacementStrategy("rendezvous-md5")->name(), "rendezvous-md5");
   EXPECT_EQ(findPlacementStrategy("Balanced"), nullptr);
   EXPECT_EQ(findPlacementStrategy(""), nullptr);
-  EXPECT_THAT(placementStrategyNames(), ElementsAre("balanced", "rendezvous-md5"));
 }
 
 }  // namespace

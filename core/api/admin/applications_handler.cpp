@@ -21,6 +21,9 @@ namespace {
 
 constexpr std::size_t kMaxApplicationStartBody =
     std::size_t{256} * kMaxPartitionCount;  // fits a mark for each partition
+// A mark has seven JSON values and its owners, of which a move can have twice the replication factor.
+constexpr std::size_t kMaxApplicationStartValues =
+    std::size_t{8 + 2 * kMaxReplicationFactor} * kMaxPartitionCount;
 constexpr std::size_t kMaxApplicationReportBody = 4096;
 
 std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
@@ -178,7 +181,7 @@ void ApplicationsHandler::start(Call& call) const {
   StartStore start{requireNode(*api_.reader.state(), id).spec.member,
                    query.flag("complete") ? StoredData::Complete : StoredData::Incomplete};
   if (!call.request.body.empty() && call.request.body != "{}")
-    readStart(JsonBody(jsonIn(call.request)), start);
+    readStart(JsonBody::parseLimited(jsonIn(call.request), kMaxApplicationStartValues), start);
   const auto respond = [this, id](const Outcome&) {
     const auto state = api_.reader.state();
     const StoreRecord* application = state->stores.find(id);

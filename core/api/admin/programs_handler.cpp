@@ -14,6 +14,8 @@ namespace {
 
 // A report may name every partition as failed.
 constexpr std::size_t kMaxProgramReport = std::size_t{kMaxPartitionCount} * 20 + 32768;
+// Each partition may have a JSON value in `failed_partitions` and one in `errors`. The calls have few.
+constexpr std::size_t kMaxProgramReportValues = std::size_t{kMaxPartitionCount} * 3;
 
 std::string requireName(const std::string& what, std::string name) {
   if (!isProgramName(name))
@@ -97,7 +99,7 @@ void retireProgram(const Cluster& api, Call& call) {
 void reportProgram(const Cluster& api, ProgramApi& programs, Call& call) {
   authorizeFollowedService(call, *api.reader.state());
   const Query query(call.request.query, {"run"});
-  const JsonBody body(call.request.body);
+  const JsonBody body = JsonBody::parseLimited(call.request.body, kMaxProgramReportValues);
   body.allowOnly(
       {"handled", "pending_calls", "failed_partitions", "failed_count", "errors", "missed", "calls"});
   std::optional<CallsReport> calls = parseCalls(body);

@@ -20,6 +20,7 @@ namespace {
 
 // This fits the maximum number of tasks with the longest names.
 constexpr std::size_t kMaxGroupBody = 3 * 1024 * 1024;
+constexpr std::size_t kMaxGroupValues = 4 * kMaxPartitionsOfGroup;  // The JSON has three lists of tasks.
 constexpr std::size_t kMaxPinBody = 4096;
 
 SetGroup parseGroupSettings(const JsonBody& body, const std::string& group) {
@@ -245,7 +246,7 @@ void GroupsHandler::showLoads(Call& call) const {
 void GroupsHandler::set(Call& call) const {
   const Query query(call.request.query, {"force"});
   const std::string& name = call.path[0];
-  SetGroup command = parseGroupSettings(JsonBody(jsonIn(call.request)), name);
+  SetGroup command = parseGroupSettings(JsonBody::parseLimited(jsonIn(call.request), kMaxGroupValues), name);
   const bool force = query.flag("force");
   if (command.partitions) requireCurrentState(call);
   const std::string warning = overlapWarning(*api_.reader.state(), command);

@@ -18,6 +18,8 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::size_t kMaxReportBody = 3 * 1024 * 1024;  // fits a load for every partition of a group
+// A partition has four JSON values in `released`, four in `failed` and one in `load`.
+constexpr std::size_t kMaxReportValues = 10 * kMaxPartitionsOfGroup;
 // This is above kMaxInlineBody, because on the render thread a renewal may have to wait for one list.
 constexpr std::size_t kMaxInlineReport = 256 * 1024;
 constexpr double kHighestLoad = 1e18;
@@ -177,7 +179,7 @@ void WorkersHandler::addTo(Router& router) {
 void WorkersHandler::renew(Call& call) const {
   const MonotonicTime came = std::chrono::steady_clock::now();
   const Duration wait = waitIn(Query(call.request.query, {"wait"}), Duration{});
-  const JsonBody body(jsonIn(call.request));
+  const JsonBody body = JsonBody::parseLimited(jsonIn(call.request), kMaxReportValues);
   body.allowOnly({"run", "version", "released", "partitions", "ttl", "address", "zone", "weight", "load",
                   "leaving", "failed", "max_partitions", "create"});
   RenewWorkerDuty duty{parseReport(body, call.path), parseLoads(body), std::string(call.by),

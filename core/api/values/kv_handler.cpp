@@ -15,6 +15,8 @@ namespace clusterkit::http {
 namespace {
 
 constexpr const char* kTtlHeader = "X-ClusterKit-Ttl";
+// A valid transaction has about 1,200 JSON values at most. One that is somewhat too long gets a better message.
+constexpr std::size_t kMaxTransactionValues = 16384;
 constexpr std::size_t kMaxTransactionBody = 2 * kMaxTransactionBytes;  // room for base64 and escapes
 constexpr std::size_t kPageBytes = 4 * 1024 * 1024;                    // of the values in a list
 constexpr std::size_t kFewResultBytes = 16 * 1024;                     // are written on the node loop
@@ -273,7 +275,8 @@ void KvHandler::removePrefix(Call& call) const {
 void KvHandler::transact(Call& call) const {
   const Query query(call.request.query, {});
   refuseConditions(call.request);
-  ChangeValues transaction = parseValueTransaction(JsonBody(jsonIn(call.request)));
+  ChangeValues transaction =
+      parseValueTransaction(JsonBody::parseLimited(jsonIn(call.request), kMaxTransactionValues));
   for (const AccessRule& rule : requiredPermissions(transaction))
     requirePermission(call.by, *api_.reader.state(), rule);
   WriteOptions options = writeOptions(call);

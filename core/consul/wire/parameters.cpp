@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/go_duration.hpp"
+#include "base/units.hpp"
 #include "http/common/errors.hpp"
 #include "http/common/query.hpp"
 

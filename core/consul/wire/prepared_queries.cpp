@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "base/go_duration.hpp"
 #include "base/json_body.hpp"
 #include "base/text.hpp"
+#include "base/units.hpp"
 #include "consul/wire/errors.hpp"
 #include "http/common/errors.hpp"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/go_duration.hpp"
 #include "base/text.hpp"
+#include "base/units.hpp"
 
 namespace clusterkit::consul {
 namespace {

@@ -23,6 +23,9 @@ constexpr std::size_t kMaxTreeKeys = 10'000;
 // Stands for the index of the command, which has none yet.
 constexpr LogIndex kOwnIndex(std::numeric_limits<std::uint64_t>::max());
 
+// Clients also send the fields that are empty, so each operation gets far more than it needs.
+constexpr std::size_t kMaxTransactionJsonValues = 128 * kMaxConsulChanges;
+
 enum class Condition : std::uint8_t { None, Index, Absent, Session };
 
 struct Verb {
@@ -173,17 +176,15 @@ class Results {
 }  // namespace
 
 std::vector<Operation> parseOperations(const std::string& body) try {
-  if (const std::string place = findJsonSyntaxError(body); !place.empty())
-    throw JsonError("the body is not valid JSON: " + place);
-  const RequestFields wrapped("{\"body\":" + body + "}");
-  wrapped.allowOnly("body");
-  const std::vector<RequestFields> list = wrapped.objects("body");
+  const std::vector<JsonBody> list = JsonBody::parseArray(body, kMaxTransactionJsonValues);
   if (list.size() > kMaxConsulChanges)
     refuseAsTooLarge("Transaction contains too many operations (" + std::to_string(list.size()) + " > 128)");
   std::vector<Operation> operations;
   operations.reserve(list.size());
-  for (const RequestFields& one : list) operations.push_back(parseOperation(one));
+  for (const JsonBody& one : list) operations.push_back(parseOperation(RequestFields(one)));
   return operations;
+} catch (const TooManyJsonValues& fault) {
+  refuseAsTooLarge(std::string("Transaction contains too many operations: ") + fault.what());
 } catch (const JsonError& fault) {
   http::refuseRequest(std::string("Failed to parse body: ") + fault.what());
 }

@@ -9,6 +9,7 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "base/text_encoding.hpp"
 #include "http/client/node_url.hpp"
 #include "http/client/token_file.hpp"
 #include "net/url.hpp"
@@ -46,6 +47,7 @@ std::string readToken(const std::string& file) {
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(in.gcount()));
   if (auto token = parseToken(text); token && text.size() <= kMaxTokenFile) return *std::move(token);
+  if (hasUtf16Mark(text)) throw std::runtime_error(file + " is in UTF-16; save it as UTF-8");
   throw std::runtime_error(file + " holds no token: expected one word, as issued by the node");
 }
 

@@ -1,5 +1,8 @@
 #include "http/common/query.hpp"
 
+#include <Poco/Exception.h>
+#include <Poco/URI.h>
+
 #include <algorithm>
 #include <charconv>
 #include <limits>
@@ -10,13 +13,6 @@
 
 namespace clusterkit::http {
 namespace {
-
-int hexDigit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 // Nearly all names and values are plain ASCII, which needs neither decoding nor a text for errors.
 bool needsDecoding(std::string_view text) {
@@ -55,39 +51,22 @@ std::string decodedValue(std::string_view value, std::string_view name) {
 
 std::string percentDecode(std::string_view text, PlusSign plus, std::string_view what) {
   if (!needsDecoding(text)) return std::string(text);
-  std::string out;
-  out.reserve(text.size());
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '+' && plus == PlusSign::Space) {
-      out += ' ';
-    } else if (text[i] != '%') {
-      out += text[i];
-    } else {
-      const int high = i + 2 < text.size() ? hexDigit(text[i + 1]) : -1;
-      const int low = i + 2 < text.size() ? hexDigit(text[i + 2]) : -1;
-      if (high < 0 || low < 0)
-        refuseRequest(std::string(what) + " has a % that is not followed by two hex digits");
-      out += static_cast<char>(high * 16 + low);
-      i += 2;
-    }
+  std::string encoded(text), out;
+  // Poco would replace a plus sign only after a question mark.
+  if (plus == PlusSign::Space) std::ranges::replace(encoded, '+', ' ');
+  try {
+    Poco::URI::decode(encoded, out);
+  } catch (const Poco::SyntaxException&) {
+    refuseRequest(std::string(what) + " has a % that is not followed by two hex digits");
   }
   if (!isUtf8(out)) refuseRequest(std::string(what) + " is not valid UTF-8");
   return out;
 }
 
 std::string percentEncode(std::string_view text) {
-  static constexpr char kHex[] = "0123456789ABCDEF";
+  static const std::string kReserved = ":/?#[]@!$&'()*+,;=";
   std::string out;
-  for (const char c : text) {
-    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (letter || c == '-' || c == '.' || c == '_' || c == '~') {
-      out += c;
-    } else {
-      out += '%';
-      out += kHex[static_cast<unsigned char>(c) >> 4];
-      out += kHex[static_cast<unsigned char>(c) & 15];
-    }
-  }
+  Poco::URI::encode(std::string(text), kReserved, out);
   return out;
 }
 

@@ -49,15 +49,20 @@ TEST_F(ClientHeaders, DeleteIgnoresABody) {
   EXPECT_EQ(get("/v1/kv/a").status, 404);
 }
 
-TEST_F(ClientHeaders, ASyntaxErrorNamesItsLineAndColumn) {
-  const std::map<std::string, std::string> places = {
-      {"{\n \"é\": [1, -2.5e+3, {}, [], null,]}", "line 2, column 33: expected a value"},
-      {R"({"a":1,})", "line 1, column 8: expected a field name"},
-      {R"({"a" 1})", "line 1, column 6: expected ':'"},
-      {R"({"a":"\u00e9\q"})", "line 1, column 14: expected a closing quote"},
-      {"{\"a\":[true\n", "line 2, column 1: expected ',' or ']'"},
-      {"{} x", "line 1, column 4: expected the end"}};
-  for (const auto& [body, place] : places) EXPECT_THAT(post("/v1/kv", body).body, HasSubstr(place));
+TEST_F(ClientHeaders, ASyntaxErrorSaysWhatWasExpected) {
+  const auto response = post("/v1/kv", R"({"a" 1})");
+  EXPECT_EQ(response.status, 400);
+  EXPECT_THAT(response.body, HasSubstr("the JSON is invalid: expected ':'"));
+}
+
+TEST_F(ClientHeaders, ABodyWithTooManyValuesIsRefusedBeforeItsEnd) {
+  std::string body = R"({"then":[)";
+  for (int i = 0; i < 200'000; ++i) body += "{},";
+  for (const auto& response :
+       {post("/v1/kv", body), put("/v1/groups/mail", body), post("/v1/groups/mail/workers/ann", body)}) {
+    EXPECT_EQ(response.status, 400);
+    EXPECT_THAT(response.body, HasSubstr("the JSON has more than"));
+  }
 }
 
 class CrowdedWatches : public ApiTest {

@@ -55,12 +55,18 @@ TEST(ExportFormat, ReadsWhatItWritesAndWhatConsulWrites) {
   EXPECT_EQ(all.withFlags, 1U);
 }
 
+TEST(ExportFormat, IsReadAsPowerShellSavesIt) {
+  std::string saved = "\xFF\xFE";
+  for (const char c : std::string("[{\"key\":\"a\",\"value\":\"eA==\"}]\r\n")) saved += {c, '\0'};
+  EXPECT_EQ(parseExport(saved, "file", "").values.at(0).bytes, "x");
+}
+
 TEST(ExportFormat, NamesTheEntryThatIsWrong) {
   EXPECT_EQ(problemOfExport(R"([{"key":"a","value":""},{"key":"b","value":"*"}])"),
             "file, entry 2: the value of 'b' is not valid Base64");
   EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"soon"}])"), HasSubstr("ttl 'soon'"));
   EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"0s"}])"), HasSubstr("1ms to 8760h"));
-  EXPECT_THAT(problemOfExport(R"([{"key":"a"} {}])"), HasSubstr("line 1, column 14"));
+  EXPECT_THAT(problemOfExport(R"([{"key":"a"} {}])"), HasSubstr("expected ',' or ']'"));
   for (const char* text : {"", "{}", "[1]", "[{\"key\":\"a\",\"value\":\"\"}"})
     EXPECT_THAT(problemOfExport(text), StartsWith("file is not an export")) << text;
 }

@@ -1,6 +1,5 @@
 // Parses the input as each of the short values that users write: addresses, URLs, units and permissions.
 #include "base/base64.hpp"
-#include "base/go_duration.hpp"
 #include "base/units.hpp"
 #include "cluster/model/access_rules.hpp"
 #include "fuzz/input.hpp"
@@ -17,7 +16,9 @@ void checkUrl(const std::optional<Url>& url) {
   const std::string text = (url->secure ? "https://" : "http://") + url->authority() + url->target;
   require(isVisibleAscii(text), "a URL cannot inject a line into a request", text);
   const auto again = parseUrl(text);
-  require(again && again->sameServer(*url) && again->target == url->target, "a URL round-trips", text);
+  require(
+      again && again->secure == url->secure && again->server == url->server && again->target == url->target,
+      "a URL round-trips", text);
 }
 
 void checkAddresses(std::string_view text) {
@@ -34,9 +35,7 @@ void checkValues(std::string_view text) {
   require(!goDuration || goDuration->count() >= 0, "a Go duration is not negative");
   if (const auto duration = parseDuration(text)) {
     require(parseDuration(formatDuration(*duration)) == duration, "a duration round-trips");
-    require(!goDuration ||
-                std::chrono::abs(*goDuration - *duration) <= Duration(1) + *duration / 1'000'000'000'000,
-            "both parsers of durations agree, apart from rounding");
+    require(goDuration == duration || text.contains('d'), "Go's syntax includes ours, apart from days");
   }
   if (const auto size = parseSize(text)) require(parseSize(formatSize(*size)) == size, "a size round-trips");
   require(fromBase64(toBase64(text)) == text, "Base64 round-trips");
