@@ -43,13 +43,6 @@ std::string nearestBelow(const std::string& first, const std::vector<std::string
   return second.empty() ? first : first + " " + second;
 }
 
-bool isValidInvocation(const std::vector<std::string>& words) try {
-  invocationOf(words);
-  return true;
-} catch (const UsageError&) {
-  return false;
-}
-
 // Returns "" if no command is similar.
 std::string nearestCommand(const std::vector<std::string>& words) {
   std::vector<std::string> firsts, owners;
@@ -114,21 +107,6 @@ Invocation invocationOf(const std::vector<std::string>& words) {
       !commandsBelow(command->name).empty())
     refuseCommand(words);
   return {*command, argumentsOf(*command, rest)};
-}
-
-Request requestOf(std::vector<std::string> words, const Variables& variables) {
-  constexpr std::string_view kWithValue = "--address=";
-  const auto isAddress = [kWithValue](const std::string& word) { return word.starts_with(kWithValue); };
-  Request request = parseCommandLine(words, variables);
-  if (std::none_of(request.words.begin(), std::ranges::find(request.words, "--"), isAddress) ||
-      isValidInvocation(request.words))
-    return request;
-  const auto last =
-      std::find_if(std::make_reverse_iterator(std::ranges::find(words, "--")), words.rend(), isAddress);
-  std::string address = last->substr(kWithValue.size());
-  *last = "--address";
-  words.insert(last.base(), std::move(address));
-  return parseCommandLine(words, variables);
 }
 
 }  // namespace clusterkit::cli

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "cli/common/command_line.hpp"
 #include "cli/table/command.hpp"
 
 namespace clusterkit::cli {
@@ -28,9 +27,5 @@ std::vector<const Command*> commandsBelow(const std::string& word);
 
 // Finds the command and parses its arguments. `words` must not be empty. Throws UsageError.
 Invocation invocationOf(const std::vector<std::string>& words);
-
-// Parses like parseCommandLine, and also accepts --address=HOST:PORT after the command, unless the command
-// takes that word as a key or a value. Throws UsageError.
-Request requestOf(std::vector<std::string> words, const Variables& variables);
 
 }  // namespace clusterkit::cli

@@ -40,6 +40,7 @@ int act(const Request& request) {
     return *exitCode;
   }
   const Invocation call = invocationOf(request.words);
+  if (request.hasJoinedAddress) call.arguments.refuseInPlaceOfValue("--address=...");
   const auto access = accessFor(request, call);
   if (call.arguments.has("--watch"))
     watch(out, out.terminal().redraws && request.output == Output::Table,
@@ -74,7 +75,7 @@ int guardedMain(int argc, const char* const* argv) {
     return code;
   };
   try {
-    request = requestOf({argv + 1, argv + argc}, variableOfProcess);
+    request = parseCommandLine({argv + 1, argv + argc}, variableOfProcess);
     return act(request);
   } catch (const UsageError& error) {
     return fail(error.what(), 2);

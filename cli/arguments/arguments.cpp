@@ -16,6 +16,11 @@ std::string withoutBraces(std::string_view syntax) {
   return whole;
 }
 
+// Other words that begin with dashes are data, such as "-5", "---" and "-----BEGIN CERTIFICATE-----".
+bool looksLikeFlag(const std::string& word) {
+  return word.starts_with("--") && std::isalpha(static_cast<unsigned char>(word[2])) != 0 && !isHelp(word);
+}
+
 }  // namespace
 
 bool isHelp(std::string_view word) { return word == "--help" || word == "-h" || word == "-help"; }
@@ -49,16 +54,6 @@ struct Arguments::Declared {
     return flag != flags.end() && flag->second == Value::Needed;
   }
 
-  // Returns a message such as "'--tll' is not an option: did you mean --ttl?", or "" if the word resembles no
-  // flag.
-  std::string misspelling(const std::string& word) const {
-    std::vector<std::string> names{"--json", "--address", "--help"};
-    for (const auto& flag : flags) names.push_back(flag.first);
-    const std::string meant = flagMeantBy(word, names);
-    return meant.empty() || meant == word ? ""
-                                          : "'" + word + "' is not an option: did you mean " + meant + "?";
-  }
-
   std::vector<std::string> words, required, usages;
   std::map<std::string, Value> flags;
   std::string rest;
@@ -86,77 +81,74 @@ std::optional<HelpRequest> Arguments::findHelp(std::string_view syntax,
 }
 
 Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
-                     const std::vector<std::string>& typed) {
+                     const std::vector<std::string>& typed)
+    : kind_(kind) {
   if (!name.empty())
     usage_ = "usage: clusterkit " + std::string(name) + (syntax.empty() ? "" : " ") + withoutBraces(syntax);
   const Declared declared(syntax);
-  auto end = std::ranges::find(typed, "--");
-  // In "KEY [VALUE] [--cas VERSION]", even "--" can be a key or a value. Only a word that asks for help
-  // needs a "--" before it.
-  const std::size_t ofCondition = typed.size() >= 3 && typed[typed.size() - 2] == "--cas" ? 2 : 0;
-  const bool isAllData = kind == Words::Keys && typed.size() - ofCondition <= declared.words.size() &&
-                         !(typed.size() >= 2 && typed[0] == "--" && isHelp(typed[1]));
-  const bool guardsFlag = kind != Words::Literal && !isAllData && typed.end() - end >= 2 &&
-                          (end[1].starts_with("--") || isHelp(end[1]));
-  if (declared.rest.empty()) end = typed.end();
+  auto end = declared.rest.empty() ? typed.end() : std::ranges::find(typed, "--");
   if (!declared.rest.empty() && typed.end() - end < 2) refuse("'" + declared.rest + "' is missing");
-  const std::vector<std::string> own(typed.begin(), end);
-  if ((guardsFlag && declared.rest.empty()) || !readLiterally(declared, kind, own))
-    readFreely(declared, kind, own);
+  read(declared, {typed.begin(), end});
   while (end != typed.end() && ++end != typed.end()) given_.push_back({"--", *end});
 
   const std::size_t count = words_.size(), most = declared.words.size();
   if (count < most && !declared.words[count].starts_with('['))
     refuse(kind == Words::Names ? declared.words[count] + " is missing" : "");
-  if (count > most && !declared.endless)
+  if (count > most && !declared.endless) {
+    for (const std::string& word : words_) refuseIfMisspelled(declared, word);
     refuse(kind == Words::Names ? "'" + words_[most] + "' is one argument too many" : "");
+  }
   for (const std::string& flag : declared.required)
     if (!value(flag)) refuse();
 }
 
-bool Arguments::readLiterally(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
-  std::size_t lastFlags = typed.size();  // The flags with values at the end begin at this index.
-  while (lastFlags > 2 && declared.needsValue(typed[lastFlags - 2])) lastFlags -= 2;
-  for (std::size_t at = 0; at < typed.size(); ++at) {
-    const std::string& word = typed[at];
-    const bool isWord = (kind == Words::First && at == 0) || (kind == Words::OneKey && typed.size() == 1) ||
-                        (kind == Words::Keys && at < lastFlags);
-    const bool mayBeFlag = !isWord && word.starts_with("--");
-    if (mayBeFlag && declared.flags.contains(word))
-      at += takeFlag(declared, word, typed, at + 1);
-    else if (mayBeFlag && kind != Words::Literal &&
-             (kind == Words::NoFlags || kind == Words::Names || !declared.misspelling(word).empty()))
-      return false;
-    else
-      takeWord(kind, word);
-  }
-  return words_.size() <= declared.words.size() || declared.endless;
-}
-
-void Arguments::readFreely(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
-  words_.clear();
-  given_.clear();
+void Arguments::read(const Declared& declared, const std::vector<std::string>& typed) {
+  std::string withOneDash, inPlaceOfValue;  // These flags could also be meant as words.
   std::size_t at = 0;
   for (; at < typed.size() && typed[at] != "--"; ++at) {
     const std::string& word = typed[at];
     const std::size_t equals = word.find('=');
     // consul writes flags with one dash.
     const std::string written = word.substr(0, equals), doubled = "-" + written;
-    const std::string name = declared.flags.contains(doubled) ? doubled : written;
-    const auto flag = declared.flags.find(name);
+    const auto flag = declared.flags.find(declared.flags.contains(doubled) ? doubled : written);
     if (flag == declared.flags.end()) {
-      if (const std::string problem = declared.misspelling(word); !problem.empty())
-        throw MisspelledFlag(usage_.empty() ? problem : problem + " " + usage_);
-      if (word.starts_with("--")) refuse("'" + word + "' is not an option");
-      takeWord(kind, word);
-    } else if (equals == std::string::npos) {
-      at += takeFlag(declared, name, typed, at + 1);
+      if (looksLikeFlag(word)) {
+        refuseIfMisspelled(declared, word);
+        refuse("'" + word + "' is not an option");
+      }
+      takeWord(word);
+      continue;
+    }
+    if (flag->first == doubled) withOneDash = word;
+    if (at < 2 && !declared.needsValue(word) && !declared.needsValue("-" + word)) inPlaceOfValue = word;
+    if (equals == std::string::npos) {
+      at += takeFlag(declared, flag->first, typed, at + 1);
     } else {
-      if (flag->second == Declared::Value::None) refuse(name + " takes no value");
-      given_.push_back({name, word.substr(equals + 1)});
+      if (flag->second == Declared::Value::None) refuse(flag->first + " takes no value");
+      given_.push_back({flag->first, word.substr(equals + 1)});
     }
   }
-  while (++at < typed.size()) takeWord(kind, typed[at]);
+  if (at == 1 && typed.size() == 2) inPlaceOfValue = "--";
+  while (++at < typed.size()) takeWord(typed[at]);
+  if (!inPlaceOfValue.empty()) refuseInPlaceOfValue(inPlaceOfValue);
+  if (!withOneDash.empty() && (words_.size() < declared.words.size() || declared.endless))
+    refuse("'" + withOneDash +
+           "' could be a flag or an argument: write the flag with two dashes, or put -- before the argument");
+}
+
+void Arguments::refuseInPlaceOfValue(const std::string& flag) const {
+  if (kind_ == Words::KeyValue && words_.size() == 1)
+    refuse("'" + flag +
+           "' could be a flag or the value: write the flag as in '--ttl 5s', or put -- before the key");
+}
+
+void Arguments::refuseIfMisspelled(const Declared& declared, const std::string& word) const {
+  std::vector<std::string> names{"--json", "--address", "--help"};
+  for (const auto& flag : declared.flags) names.push_back(flag.first);
+  const std::string meant = flagMeantBy(word, names);
+  if (meant.empty() || meant == word) return;
+  throw MisspelledFlag("'" + word + "' is not an option: did you mean " + meant + "?" +
+                       (usage_.empty() ? "" : " " + usage_));
 }
 
 std::size_t Arguments::takeFlag(const Declared& declared, const std::string& flag,
@@ -170,8 +162,8 @@ std::size_t Arguments::takeFlag(const Declared& declared, const std::string& fla
   return takes ? 1 : 0;
 }
 
-void Arguments::takeWord(Words kind, const std::string& word) {
-  if (kind != Words::Names || !word.empty() || !words_.empty())
+void Arguments::takeWord(const std::string& word) {
+  if (kind_ != Words::Names || !word.empty() || !words_.empty())
     given_.push_back({"", words_.emplace_back(word)});
 }
 

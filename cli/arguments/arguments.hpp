@@ -22,17 +22,12 @@ class MisspelledFlag : public UsageError {
   using UsageError::UsageError;
 };
 
-// Decides which arguments are flags and which are words. A line is first read literally, as each value below
-// says. If it does not fit the syntax that way, it is read freely: flags apply anywhere, also as
-// "--flag=value" and "-flag", and everything after "--" is a word.
+// Says what a command's words are. With every kind, flags apply anywhere before "--", also as "--flag=value"
+// and "-flag", and everything after "--" is a word.
 enum class Words : std::uint8_t {
-  Any,      // A declared flag applies anywhere. All else is a word, unless it is a misspelled flag.
-  First,    // Like Any, but the first argument is always a word.
-  Keys,     // Like First, and a flag applies only at the end, with its value.
-  OneKey,   // Like Any, but a single argument is always a word.
-  NoFlags,  // Like Any, but no word begins with "--".
-  Names,    // Like NoFlags. Leading empty words are skipped, and errors say what is missing or extra.
-  Literal,  // A declared flag applies anywhere, and all else is a word. The line is never read freely.
+  Any,
+  Names,     // Leading empty words are skipped, and errors say what is missing or extra.
+  KeyValue,  // An absent last word is read from elsewhere, so a value that is taken for a flag must not pass.
 };
 
 // Returns the syntax for the help text, with "[OPTION...]" in place of the part in braces. A syntax is what
@@ -77,19 +72,21 @@ class Arguments {
   // Returns all words and flags in the order in which they were typed.
   const std::vector<Given>& inOrder() const { return given_; }
 
+  // Throws UsageError if a command of the kind KeyValue has no value, because `flag` may be meant as that.
+  void refuseInPlaceOfValue(const std::string& flag) const;
   // Throws UsageError with the problem and the usage line.
   [[noreturn]] void refuse(const std::string& problem = "") const;
 
  private:
   struct Declared;
-  // Returns false if the line does not fit the syntax.
-  bool readLiterally(const Declared& declared, Words kind, const std::vector<std::string>& typed);
-  void readFreely(const Declared& declared, Words kind, const std::vector<std::string>& typed);
+  void read(const Declared& declared, const std::vector<std::string>& typed);
+  void refuseIfMisspelled(const Declared& declared, const std::string& word) const;
   // Records the flag, and returns how many arguments from `next` on it has consumed as its value.
   std::size_t takeFlag(const Declared& declared, const std::string& flag,
                        const std::vector<std::string>& typed, std::size_t next);
-  void takeWord(Words kind, const std::string& word);
+  void takeWord(const std::string& word);
 
+  Words kind_;
   std::string usage_;
   std::vector<std::string> words_;
   std::vector<Given> given_;

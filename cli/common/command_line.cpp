@@ -120,11 +120,13 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
     // Help takes effect even in the place of an option's value.
     if (takesValue(*word, request.words.empty()) && word + 1 != words.end() && isHelp(word[1])) continue;
     const AccessOption* option = request.words.empty() ? accessOption(*word) : nullptr;
+    const bool isJoinedAddress = word->starts_with("--address=") && !word->ends_with('=');
+    request.hasJoinedAddress |= isJoinedAddress && !request.words.empty();
     if (*word == "--json")
       request.output = Output::Json;
     else if (*word == "--address")
       request.address = next("HOST:PORT");
-    else if (request.words.empty() && word->starts_with("--address=") && !word->ends_with('='))
+    else if (isJoinedAddress)
       request.address = word->substr(word->find('=') + 1);
     else if (request.words.empty() && *word == "--cluster-id")
       request.clusterId = next("ID");

@@ -19,6 +19,7 @@ struct Request {
   std::vector<std::string> nodes = {};
   std::string clusterId = {};       // This is empty unless an option or a variable names the cluster.
   bool usesDefaultAddress = false;  // Neither an option nor a variable names a node.
+  bool hasJoinedAddress = false;    // The word --address=HOST:PORT follows the command.
 };
 
 // Returns the value of an environment variable, or "" if it is not set.

@@ -127,7 +127,7 @@ void print(Printer& out, const Holder& holder, const Files& files, const fs::pat
 // Signs with the CA in the directory, or creates one. Prints the configuration that uses the files. Never
 // changes an existing file.
 void newCertificates(const Session& session, const Arguments& arguments) {
-  if (arguments.inOrder().size() < 2) arguments.refuse();
+  if (arguments.inOrder().size() < 2 || !arguments.inOrder().front().flag.empty()) arguments.refuse();
   const fs::path directory = fs::absolute(arguments.word(0)).lexically_normal();
   const std::vector<Holder> holders = parseHolders(arguments);
   for (const Holder& holder : holders)

@@ -17,7 +17,7 @@ constexpr const char* kStoreSyntax =
 constexpr Flag kLockWait{
     "--lock-wait",
     "how long the new cluster grants no locks or partitions, because earlier holders may still run"},
-    kKeepLevel{"--keep-level", "keeps the feature level, so that older nodes can run"};
+    kKeepLevel{"--keep-level", "keeps the feature level, but at least 7, so that nodes of 0.8 can run"};
 
 std::vector<Flag> withConfiguration(std::vector<Flag> own = {}) {
   own.insert(own.end(),
@@ -36,8 +36,7 @@ std::vector<Command> sinkRows() {
        "shows a sink and its dead letters",
        "audit",
        showSink,
-       {{"--all", "shows all dead letters, not only the newest 20"}},
-       Words::NoFlags},
+       {{"--all", "shows all dead letters, not only the newest 20"}}},
       {"sink pause", "NAME", "pauses a sink's deliveries", "audit", pauseSink},
       {"sink resume", "NAME", "resumes a paused or failed sink", "audit", resumeSink},
       {"sink reload", "NAME", "recreates a sink from the configuration, keeping its cursor", "audit",
@@ -95,7 +94,7 @@ std::vector<Command> accessRows() {
        "certs node-1=10.0.0.1 --client ann",
        newCertificates,
        {{"--client", "also generates a client certificate with this name"}},
-       Words::First,
+       Words::Any,
        Asks::Nobody},
       {"new secret",
        "FILE [--add]",
@@ -103,7 +102,7 @@ std::vector<Command> accessRows() {
        "cluster.secret",
        newSecret,
        {{"--add", "adds a secret to the file, to rotate the secret"}},
-       Words::NoFlags,
+       Words::Any,
        Asks::Nobody},
   };
 }
@@ -145,8 +144,7 @@ std::vector<Command> backupRows() {
             {"--old-copy", "recovers a cluster's only node, whose directory was put back from a copy"},
             {"--force", "recovers even if a node of the original cluster may still run"},
             kLockWait,
-            kKeepLevel}),
-       Words::NoFlags},
+            kKeepLevel})},
   };
 }
 
@@ -164,7 +162,7 @@ std::vector<Command> storageRows() {
        "rocksdb /var/lib/clusterkit",
        storeWait,
        {{"--wait", "maximum wait; default: 1h"}},
-       Words::NoFlags,
+       Words::Any,
        Asks::Node,
        "Given the node's data directory, it shows the progress of the copy, and exits if the copy is "
        "abandoned."},
@@ -176,7 +174,7 @@ std::vector<Command> pluginRows() {
       {"plugins", "[--watch]", "lists the plugins that the node has loaded", "", plugins},
       {"check-plugin",
        "[FILE] {[--set KEY=VALUE]... [--wrong-key KEY=VALUE]... [--rule RULE]... [--skip RULE]... [--seed N] "
-       "[--component ID] [--timeout TIME] [--junit FILE] [--lenient] [--list]}",
+       "[--component ID] [--timeout TIME] [--junit FILE] [--list]}",
        "tests a plugin against the rules of its kind",
        "build/sink-mail.so --set path=events.jsonl",
        checkPlugin,
@@ -188,9 +186,8 @@ std::vector<Command> pluginRows() {
         {"--component", "the component to test, if the file has several"},
         {"--timeout", "timeout per rule; default: 2m"},
         {"--junit", "also writes the results as JUnit XML"},
-        {"--lenient", "skips the rules that older headers do not state"},
         {"--list", "lists the rules"}},
-       Words::NoFlags,
+       Words::Any,
        Asks::Nobody},
       {"new sink",
        "NAME [--c] [--rust]",

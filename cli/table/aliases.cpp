@@ -46,6 +46,8 @@ constexpr Alias kOtherNames[] = {{"members", "nodes"},
                                  {"move-leader", "transfer"},
                                  {"operator raft transfer-leader", "transfer"}};
 
+// These names are refused with a pointer to our command, because it takes other arguments or must be chosen
+// deliberately.
 constexpr Alias kRelatedNames[] = {{"member remove", "remove"},
                                    {"force-leave", "remove"},
                                    {"operator raft remove-peer", "remove"},
@@ -124,7 +126,6 @@ void translateFlags(std::vector<std::string>& words) {
 }  // namespace
 
 std::span<const Alias> otherNames() { return kOtherNames; }
-std::span<const Alias> relatedNames() { return kRelatedNames; }
 
 std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& words) {
   const std::vector<std::string> parts = splitTrimmed(name, ' ');

@@ -15,9 +15,6 @@ struct Alias {
 
 // Returns the aliases that run our command.
 std::span<const Alias> otherNames();
-// Returns the names that are refused with a pointer to our command, because it takes other arguments or must
-// be chosen deliberately.
-std::span<const Alias> relatedNames();
 
 // Returns the number of words in `name` if `words` begins with them, and otherwise 0.
 std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& words);

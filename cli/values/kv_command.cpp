@@ -107,7 +107,7 @@ void kvGet(const Session& session, const Arguments& arguments) {
   const bool missing = refusal && http::errorKindOf(response) != http::ErrorKind::UnknownPath;
   const auto fallback = missing ? arguments.value("--default") : std::nullopt;
   if (missing && !fallback) {
-    const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');
+    const bool meansSeveral = key == "-recurse" || key == "-keys" || key.ends_with('/');
     const char* hint =
         meansSeveral && session.forPeople() ? "; to list several: clusterkit kv list [PREFIX] --values" : "";
     throw RequestRefused("there is no key '" + key + "' (" + refusal->code + ")" + hint);

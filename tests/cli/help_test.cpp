@@ -87,7 +87,7 @@ TEST(Help, TakesEffectInEveryPlaceOfEveryCommand) {
           typed.insert(typed.end(), words.begin() + at, words.end());
         std::ostringstream text;
         Printer out(text, {});
-        EXPECT_TRUE(printHelpFor(requestOf(typed, [](const char*) { return ""; }).words, out, out))
+        EXPECT_TRUE(printHelpFor(parseCommandLine(typed, [](const char*) { return ""; }).words, out, out))
             << joined(typed);
       }
     }
@@ -109,7 +109,6 @@ TEST(Help, FailsAndSaysHowToPassTheWordWhenItIsInThePlaceOfAValue) {
 
 TEST(Help, CanBePassedToEveryFlagAfterAnEqualsSign) {
   for (const Command& command : commands()) {
-    if (command.words == Words::Literal) continue;
     for (const std::string& usage : Arguments::flagsOf(command.syntax)) {
       if (!usage.contains(' ') || usage.ends_with(']')) continue;
       const std::string flag = usage.substr(0, usage.find(' ')), example = command.example;

@@ -146,12 +146,14 @@ class Output(Story):
     def test_in_a_script_takes_dashes_for_keys_and_values(self) -> None:
         self.add_node()
         for key, value in (("a", "--"), ("--", "--force"), ("-recurse", "two")):
-            self.done(f"kv put {key} {value}")
-            self.assertEqual(self.done(f"kv get {key}"), value)
-            version = json.loads(self.done(f"kv put {key} {value}"))["version"]
-            version = json.loads(self.done(f"kv put {key} {value} --cas {version}"))["version"]
-            self.done(f"kv delete {key} --cas {version}")
-            self.assertEqual(self.piped(f"kv get {key}").code, 1)
+            self.done(f"kv put -- {key} {value}")
+            self.assertEqual(self.done(f"kv get -- {key}"), value)
+            version = json.loads(self.done(f"kv put -- {key} {value}"))["version"]
+            version = json.loads(self.done(f"kv put --cas {version} -- {key} {value}"))["version"]
+            self.done(f"kv delete --cas {version} -- {key}")
+            self.assertEqual(self.piped(f"kv get -- {key}").code, 1)
+        for flag in ("--ephemeral", "--ttl=5s", "--address=127.0.0.1:1"):
+            self.assertIn(b"could be a flag or the value", self.piped(f"kv put a {flag}").error)
         self.done("kv put -- --help", b"three")
         self.assertEqual(self.done("kv get -- --help"), "three")
         self.assertIn("Example:", self.done("kv get -h"))

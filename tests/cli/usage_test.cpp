@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "base/text.hpp"
+#include "cli/common/command_line.hpp"
 #include "cli/invocation.hpp"
 #include "cli/table/aliases.hpp"
 
@@ -42,10 +43,20 @@ TEST(Commands, TakeTheAliasesOfConsulAndEtcdctlOrNameOurs) {
     ASSERT_NE(command, nullptr) << habit.typed;
     EXPECT_EQ(command->name, habit.ours);
   }
-  for (const Alias& habit : relatedNames()) {
-    EXPECT_THAT(outcomeOf(splitTrimmed(habit.typed, ' ')),
-                testing::EndsWith(std::string("help ").append(habit.ours)));
-    EXPECT_NE(commandNamedBy(splitTrimmed(habit.ours, ' ')).command, nullptr) << habit.ours;
+  for (const char* typed : {"member remove", "force-leave", "operator raft remove-peer",
+                            "leave",         "maint",       "member",
+                            "node",          "operator",    "endpoint",
+                            "alarm",         "catalog",     "lease revoke",
+                            "lease",         "elect",       "monitor",
+                            "event",         "auth enable", "auth disable",
+                            "auth",          "acl",         "user",
+                            "role",          "leader",      "hooks",
+                            "hook",          "keygen",      "tls",
+                            "backup",        "restore"}) {
+    const std::string advice = outcomeOfLine(typed);
+    ASSERT_THAT(advice, testing::HasSubstr("help "));
+    const std::string ours = advice.substr(advice.rfind("help ") + 5);
+    EXPECT_NE(commandNamedBy(splitTrimmed(ours, ' ')).command, nullptr) << advice;
   }
   using Typed = std::vector<std::string>;
   EXPECT_EQ(inOurWords({"get", "app/", "--prefix"}), (Typed{"kv", "list", "app/", "--values"}));
@@ -53,10 +64,12 @@ TEST(Commands, TakeTheAliasesOfConsulAndEtcdctlOrNameOurs) {
   EXPECT_EQ(inOurWords({"kv", "del", "-recurse", "app/"}), (Typed{"kv", "delete", "app/", "--prefix"}));
 }
 
-TEST(Commands, TakeOneArgumentAloneForAKey) {
-  for (const char* verb : {"get", "delete"})
+TEST(Commands, TakeAKeyThatLooksLikeAFlagOnlyAfterTwoDashes) {
+  for (const char* verb : {"get", "delete"}) {
     for (const char* key : {"-recurse", "--prefix", "--"})
-      EXPECT_THAT(invocationOf({"kv", verb, key}).arguments.words(), testing::ElementsAre(key));
+      EXPECT_THAT(invocationOf({"kv", verb, "--", key}).arguments.words(), testing::ElementsAre(key));
+    for (const char* key : {"--prefix", "--"}) EXPECT_THROW(invocationOf({"kv", verb, key}), UsageError);
+  }
 }
 
 TEST(Commands, SayWhereTheTasksOfAWorkerAreNamed) {
@@ -68,19 +81,18 @@ TEST(Commands, SayWhereTheTasksOfAWorkerAreNamed) {
 TEST(Commands, SayWhereAnOptionOfTheProgramBelongs) {
   EXPECT_EQ(outcomeOf({"status", "--token-file", "f"}),
             "--token-file must come before the command: clusterkit --token-file FILE status");
-  EXPECT_EQ(outcomeOf({"kv", "get", "--token-file"}), "kv get");
+  EXPECT_EQ(outcomeOf({"kv", "get", "--", "--token-file"}), "kv get");
   EXPECT_THAT(outcomeOf({"token", "new", "--certificate"}), testing::StartsWith("NAME is missing"));
 }
 
-TEST(Commands, TakeAnAddressWithAnEqualsSignUnlessItIsAValue) {
+TEST(Commands, TakeAnAddressWithAnEqualsSignAnywhereBeforeTwoDashes) {
   const auto parsed = [](const std::string& line) {
-    const Request request = requestOf(splitTrimmed(line, ' '), [](const char*) { return ""; });
+    const Request request = parseCommandLine(splitTrimmed(line, ' '), [](const char*) { return ""; });
     return request.address + ": " + joined(request.words);
   };
   EXPECT_EQ(parsed("nodes --address=a:1"), "a:1: nodes");
   EXPECT_EQ(parsed("kv get --address=a:1 key"), "a:1: kv, get, key");
-  EXPECT_EQ(parsed("kv put key --address=v --address=a:1"), "a:1: kv, put, key, --address=v");
-  EXPECT_EQ(parsed("kv put key --address=v"), "127.0.0.1:8080: kv, put, key, --address=v");
+  EXPECT_EQ(parsed("kv put --address=a:1 -- key --address=v"), "a:1: kv, put, --, key, --address=v");
   EXPECT_EQ(parsed("lock a -- run --address=b:2"), "127.0.0.1:8080: lock, a, --, run, --address=b:2");
 }
 

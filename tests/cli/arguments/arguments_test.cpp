@@ -43,13 +43,8 @@ TEST(Arguments, TakeFlagsFromAnywhereAmongTheWords) {
   EXPECT_FALSE(given.has("--dry-run"));
 }
 
-TEST(Arguments, GuessNothingWhenTheyAreLiteral) {
-  const Typed words{"--tll", "--ttl=1s", "-ttl", "--", "--help"};
-  EXPECT_EQ((Row{"[WORD]... [--ttl TIME]", Words::Literal}.read(words).words()), words);
-}
-
 TEST(Arguments, LeaveOutTheUsageLineWithoutAName) {
-  EXPECT_THAT([] { return Arguments("", "[--id ID]", Words::Literal, {"--id"}); },
+  EXPECT_THAT([] { return Arguments("", "[--id ID]", Words::Any, {"--id"}); },
               testing::ThrowsMessage<UsageError>(testing::StrEq("--id has no value")));
 }
 
@@ -62,24 +57,43 @@ TEST(Arguments, SayWhatIsWrongWithAFlag) {
   EXPECT_THROW(row.read({"--sure", "--id", "a", "--id", "b"}).value("--id"), UsageError);
 }
 
-TEST(Arguments, LetKeysAndValuesLookLikeFlags) {
-  const Row row{"KEY [VALUE] [--cas VERSION]", Words::Keys};
-  for (const Typed& typed : {Typed{"--help"}, Typed{"key", "--cas"}, Typed{"--cas", "7"}, Typed{"", "--"}})
-    EXPECT_EQ(row.read(typed).words(), typed);
-  const Arguments both = row.read({"--cas", "--cas", "--cas", "7"});
-  EXPECT_THAT(both.words(), ElementsAre("--cas", "--cas"));
-  EXPECT_EQ(both.value("--cas"), "7");
+const Row kPut{"KEY [VALUE] [--cas VERSION] [--ephemeral]", Words::KeyValue};
+
+TEST(Arguments, TakeDataThatBeginsWithDashes) {
+  for (const char* value : {"-", "-5", "-o", "-Xmx4g", "---", "-- comment", "-----BEGIN CERTIFICATE-----"})
+    EXPECT_THAT(kPut.read({"key", value}).words(), ElementsAre("key", value));
+  const Arguments guarded = kPut.read({"--cas", "7", "--", "--cas", "--"});
+  EXPECT_THAT(guarded.words(), ElementsAre("--cas", "--"));
+  EXPECT_EQ(guarded.value("--cas"), "7");
+  EXPECT_THAT(kPut.problemOf({"key", "--verbose"}), testing::StartsWith("'--verbose' is not an option"));
 }
 
-TEST(Arguments, AreReadFreelyWhenTheyDoNotFitLiterally) {
-  const Row row{"KEY [VALUE] [--cas VERSION]", Words::Keys};
+TEST(Arguments, RefuseAFlagThatCouldBeTheValue) {
+  for (const Typed& typed :
+       {Typed{"k", "--ephemeral"}, Typed{"k", "--cas=7"}, Typed{"k", "-cas=7"}, Typed{"k", "--"},
+        Typed{"--cas=7", "k"}, Typed{"k", "--ephemeral", "--cas", "7"}})
+    EXPECT_THAT(kPut.problemOf(typed), testing::HasSubstr("could be a flag or the value")) << typed[1];
+  for (const Typed& typed :
+       {Typed{"k"}, Typed{"--", "k"}, Typed{"k", "--cas", "7"}, Typed{"--cas", "7", "k", "--ephemeral"}})
+    EXPECT_THAT(kPut.read(typed).words(), ElementsAre("k"));
+}
+
+TEST(Arguments, RefuseAFlagWithOneDashThatCouldBeAWord) {
+  EXPECT_THAT(Row{"GROUP [TASK...] [--file FILE]"}.problemOf({"jobs", "-file", "x"}),
+              testing::StartsWith("'-file' could be a flag or an argument"));
+  EXPECT_THAT(Row{"FILE [DIR] [--force]"}.problemOf({"backup", "-force"}),
+              testing::StartsWith("'-force' could be"));
+  EXPECT_TRUE(Row{"FILE [DIR] [--force]"}.read({"backup", "data", "-force"}).has("--force"));
+}
+
+TEST(Arguments, TakeFlagsWithAnEqualsSignOrOneDash) {
+  const Row& row = kPut;
   for (const Typed& typed :
        {Typed{"--cas", "7", "k", "-5"}, Typed{"k", "-5", "--cas=7"}, Typed{"-cas=7", "--", "k", "-5"}}) {
     EXPECT_THAT(row.read(typed).words(), ElementsAre("k", "-5"));
     EXPECT_EQ(row.read(typed).value("--cas"), "7");
   }
   for (const char* help : {"--help", "-h"}) EXPECT_THAT(row.read({"--", help}).words(), ElementsAre(help));
-  EXPECT_THAT(row.read({"--", "value"}).words(), ElementsAre("--", "value"));
   EXPECT_THAT(row.problemOf({"k", "v", "--cass", "7"}),
               testing::StartsWith("'--cass' is not an option: did you mean --cas?"));
 }
@@ -89,11 +103,6 @@ TEST(Arguments, TakeATimeBehindAFlagOnlyIfThereIsOne) {
   EXPECT_EQ(row.read({"--wait", "n1"}).value("--wait"), "");
   EXPECT_EQ(row.read({"--wait", "5m", "n1"}).value("--wait"), "5m");
   EXPECT_EQ(row.read({"10.0.0.1", "--wait"}).word(0), "10.0.0.1");
-}
-
-TEST(Arguments, TakeTheFirstArgumentAsAWordWhereTheRowSaysSo) {
-  const Row row{"FOLDER [--client NAME]...", Words::First};
-  EXPECT_THAT(row.read({"--client", "--client", "ann"}).words(), ElementsAre("--client"));
 }
 
 TEST(Arguments, RefuseAMistypedFlagWhereWordsAreNames) {
