@@ -207,7 +207,7 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 		return nil, notFromANode(in, r)
 	case in.index() < r.atLeast:
 		return nil, nodeIsBehind(r.outcome(false))
-	case r.into != nil && in.status != http.StatusNotModified && json.Unmarshal(in.body, r.into) != nil:
+	case r.into != nil && json.Unmarshal(in.body, r.into) != nil:
 		return nil, notFromANode(in, r)
 	}
 	return in, nil
@@ -237,7 +237,7 @@ func (c *calls) learn(place int, in *response) {
 		return
 	}
 	cluster, list := in.header.Get(clusterHeader), in.header.Get(membersHeader)
-	c.endpoints.Responded(place, cluster != "")
+	c.endpoints.Responded(place)
 	if cluster != "" && !c.identity.Adopt(cluster, in.index()) {
 		return
 	}

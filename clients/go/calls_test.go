@@ -170,7 +170,8 @@ func TestAWatchGoesOnAtAnotherNodeWithItsCursorUntilItIsRefused(t *testing.T) {
 	poll := expect.Receive(t, calls)
 	expect.Equal(t, poll.URL.Query().Get("cursor"), "c 1")
 	expect.Error(t, watch.Problem(), ErrNoLeader)
-	poll.respond(200, `{"changes":[{"change":"deleted","key":"a/1","version":9,"expired":true}],"cursor":"c 2"}`)
+	poll.respond(200, `{"changes":[{"change":"deleted","key":"a/1","version":9,"expired":true,"cursor":"c 2"}],
+		"cursor":"c 2"}`)
 	expect.Equal(t, expect.Receive(t, watch.C), Change{Deleted, Value{Key: "a/1", Version: 9}, true, "c 2"})
 	expect.NoError(t, watch.Problem())
 	expect.NoError(t, watch.Err())

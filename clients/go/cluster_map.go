@@ -155,10 +155,10 @@ type partitionBlock [blockSize]*Partition
 
 // A clusterMap never changes. All that it returns is a copy. Its successor shares the unchanged blocks.
 type clusterMap struct {
-	stamp                 // its version is an index of the log
-	cursor, etag string   // A map from an older node has an ETag and no cursor.
-	cluster      *Cluster // Its partitions are in blocks.
-	blocks       []*partitionBlock
+	stamp   // its version is an index of the log
+	cursor  string
+	cluster *Cluster // Its partitions are in blocks.
+	blocks  []*partitionBlock
 }
 
 // A mapUpdate is a response with either the whole map or its changes.
@@ -169,14 +169,14 @@ type mapUpdate struct {
 }
 
 // after returns the map after an update, or nil if the update is malformed. m is nil before the first update.
-func (m *clusterMap) after(update mapUpdate, index uint64, etag string) *clusterMap {
-	received, full := update.Cluster, update.Full || update.Cursor == ""
+func (m *clusterMap) after(update mapUpdate, index uint64) *clusterMap {
+	received, full := update.Cluster, update.Full
 	stamp, ok := stampOf(received.ID, index)
-	if !ok || received.Config == nil || received.PartitionMap == nil {
+	if !ok || update.Cursor == "" || received.Config == nil || received.PartitionMap == nil {
 		return nil
 	}
 	changes, count := received.PartitionMap.Partitions, received.Config.PartitionCount
-	next := &clusterMap{stamp: stamp, cursor: update.Cursor, etag: etag, cluster: received.clone()}
+	next := &clusterMap{stamp: stamp, cursor: update.Cursor, cluster: received.clone()}
 	switch {
 	case full && count > 0 && count == len(changes):
 		next.blocks = make([]*partitionBlock, (count+blockSize-1)/blockSize)

@@ -72,7 +72,7 @@ func (r *response) number(header string) uint64 {
 
 // stamp orders the responses of one cluster, also across a restore.
 func (r *response) stamp() stamp {
-	position, _ := stampOf(r.header.Get(clusterHeader), r.index()) // An older node names no cluster.
+	position, _ := stampOf(r.header.Get(clusterHeader), r.index()) // A response without a cluster ID gets the zero stamp.
 	return position
 }
 

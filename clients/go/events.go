@@ -33,8 +33,13 @@ func (e Event) Decode(into any) error { return json.Unmarshal(e.JSON, into) }
 // runs until ctx ends. Events fails if its first request does, for example with [ErrInvalid] for an unknown
 // type. [Stream.Err] returns a later failure.
 func (c *Client) Events(ctx context.Context, types ...string) (*Stream[Event], error) {
-	stream, _, err := c.eventsFromNow(ctx, types)
-	return stream, err
+	from := &eventSource{types: strings.Join(types, ",")}
+	var page eventPage
+	target := withQuery("/v1/events", from.filter())
+	if _, err := c.calls.get(ctx, target, &page); err != nil {
+		return nil, err
+	}
+	return newStream[Event](ctx, c.calls, from.take(page), from)
 }
 
 // EventsSince is like [Client.Events], but begins with the event after seq. With 0, it begins with the oldest
@@ -46,19 +51,6 @@ func (c *Client) EventsSince(ctx context.Context, seq uint64, types ...string) (
 		return nil, err
 	}
 	return newStream[Event](ctx, c.calls, first, from)
-}
-
-// eventsFromNow also returns the index of the log at which the stream begins.
-func (c *Client) eventsFromNow(ctx context.Context, types []string) (*Stream[Event], uint64, error) {
-	from := &eventSource{types: strings.Join(types, ",")}
-	var page eventPage
-	target := withQuery("/v1/events", from.filter())
-	in, err := c.calls.send(ctx, request{method: http.MethodGet, target: target, into: &page})
-	if err != nil {
-		return nil, 0, err
-	}
-	stream, err := newStream[Event](ctx, c.calls, from.take(page), from)
-	return stream, in.index(), err
 }
 
 type wireEvent Event

@@ -2,7 +2,6 @@ package clusterkit
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -18,16 +17,10 @@ const (
 	leaseHeader = "X-ClusterKit-Lease-Ms"
 	nodeHeader  = "X-ClusterKit-Node"
 
-	maxSilence     = 10 * time.Second // some changes have no event, such as the start of a drain
-	mapWait        = 5 * time.Second  // One poll waits this long.
-	mapGrace       = 3 * time.Second  // The response may take this much longer.
+	mapWait        = 5 * time.Second // One poll waits this long.
+	mapGrace       = 3 * time.Second // The response may take this much longer.
 	pauseAfterFail = time.Second
 )
-
-var ownersChange = []string{
-	"partition_change", "partition_released", "partition_ready",
-	"node_join", "node_rejoin", "node_leave", "service_change",
-}
 
 // Owners returns the partition of a key and the nodes that own it. Only the first call sends a request, and
 // fails if that request does. From then on, a goroutine keeps the partition map up to date. While no node
@@ -164,13 +157,13 @@ func (f *followedMap) atLeast(ctx context.Context, index uint64) (*clusterMap, e
 
 func changesSince(known *clusterMap, wait time.Duration, into *mapUpdate) request {
 	r := request{method: http.MethodGet, target: "/v1/map", into: into}
-	if known != nil && known.cursor != "" {
+	if known != nil {
 		r.target += "?since=" + known.cursor + "&wait=" + durationText(wait)
 	}
 	return r
 }
 
-// refresh reads the changes without waiting, or at an older node the whole map.
+// refresh reads the changes without waiting.
 func (f *followedMap) refresh(ctx context.Context, atLeast uint64) error {
 	var update mapUpdate
 	known := f.known.Load()
@@ -178,13 +171,6 @@ func (f *followedMap) refresh(ctx context.Context, atLeast uint64) error {
 	r.atLeast = atLeast
 	sentAt := f.client.clock()
 	in, err := f.client.calls.send(ctx, r)
-	if errors.Is(err, ErrNotFound) {
-		r.target = "/cluster"
-		if known != nil && known.etag != "" {
-			r.header = map[string]string{"If-None-Match": known.etag}
-		}
-		in, err = f.client.calls.send(ctx, r)
-	}
 	if err != nil {
 		return err
 	}
@@ -221,18 +207,12 @@ func (f *followedMap) failingNodes() primary.Map {
 
 // take applies a response to the map for which it was requested. It returns false if the node has an older map.
 func (f *followedMap) take(ctx context.Context, known *clusterMap, in *response, update mapUpdate) (_ bool, err error) {
-	if in.status == http.StatusNotModified && known != nil {
-		same := *known
-		same.version = in.index()
-		f.offer(&same)
-		return true, nil
-	}
 	if nodes := update.Cluster.Nodes; len(nodes) > 0 && strings.HasPrefix(nodes[0].IP, ":") { // http.ip_format = port
 		if update.Cluster.Nodes, err = f.client.Nodes(ctx); err != nil {
 			return false, err
 		}
 	}
-	received := known.after(update, in.index(), in.header.Get("ETag"))
+	received := known.after(update, in.index())
 	if received == nil {
 		return false, notFromANode(in, request{method: http.MethodGet})
 	}
@@ -274,9 +254,6 @@ func (f *followedMap) keepUp(ctx context.Context) {
 		default:
 			problems.note(nil)
 			turn.failures = 0
-			if now := f.known.Load(); now.cursor == known.cursor && now.etag == known.etag {
-				turn.wasQuiet()
-			}
 		}
 	}
 }
@@ -295,34 +272,9 @@ func (f *followedMap) poll(ctx context.Context, turn *rotation, known *clusterMa
 			turn.failed(ctx, pauseAfterLag) // The pauses do not grow, because all nodes lag during an election.
 		}
 		return taken, err
-	case failure.Code == ErrNotFound:
-		return true, f.pollOlderNode(ctx)
 	case failure.passing:
 		sleep(ctx, failure.retryAfter)
 		return false, nil
 	}
 	return false, failure
-}
-
-// pollOlderNode reads the map, and waits for an event. The stream begins first, so that no change is missed.
-func (f *followedMap) pollOlderNode(ctx context.Context) error {
-	events, start, err := f.client.eventsFromNow(ctx, ownersChange)
-	if err != nil {
-		_ = f.refresh(ctx, 0) // A token may lack the permission for events. The caller logs that failure.
-		return err
-	}
-	defer events.Close()
-	if err := f.refresh(ctx, start); err != nil {
-		return err
-	}
-	silence := time.NewTimer(f.age.wait(maxSilence))
-	defer silence.Stop()
-	select {
-	case _, ok := <-events.C:
-		if !ok {
-			return events.Err()
-		}
-	case <-silence.C:
-	}
-	return nil
 }

@@ -19,7 +19,7 @@ type Grant struct {
 	// Epoch is the fencing number. Each later grant of the partition has a higher one.
 	Epoch uint64
 	// PartitionCount is the count for [PartitionOf]. When the group's count changes, all grants are lost and
-	// gained again. It is 0 in a group of tasks, and if the node is too old to report it.
+	// gained again. It is 0 in a group of tasks.
 	PartitionCount int
 
 	work    *lease.Context // ends when the work has to stop

@@ -2,10 +2,8 @@ package clusterkit
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -167,20 +165,16 @@ func (g *Group) get(ctx context.Context) (*groupMap, error) {
 		var update groupmap.Update
 		r := request{method: http.MethodGet, target: "/map", into: &update}
 		in, err := g.send(ctx, r)
-		if errors.Is(err, ErrNotFound) {
-			r.target = ""
-			in, err = g.send(ctx, r)
-		}
 		if err != nil {
 			return nil, err
 		}
-		at, ok := groupStamp(update, in.header.Get("ETag"))
+		at, ok := groupStamp(update)
 		if !ok {
 			return nil, notFromANode(in, r)
 		}
 		g.follow.Do(func() {
 			first := new(groupMap)
-			first.advance(update, at, in.header.Get("ETag"))
+			first.advance(update, at)
 			g.known.Store(first)
 			lifetime.Spawn(context.Background(), g.keepUp)
 		})
@@ -221,31 +215,20 @@ func (g *Group) keepUp(ctx context.Context) {
 func (g *Group) poll(ctx context.Context, place int) (bool, *Error) {
 	var body groupmap.Update
 	known := g.known.Load()
-	wait := "?wait=" + durationText(groupWait)
-	r := request{method: http.MethodGet, target: groupPath(g.name) + "/map", into: &body}
-	if known.cursor != "" {
-		r.target += wait + "&since=" + known.cursor
-	}
+	query := "?wait=" + durationText(groupWait) + "&since=" + known.cursor
+	r := request{method: http.MethodGet, target: groupPath(g.name) + "/map" + query, into: &body}
 	in, failure := g.client.calls.ask(ctx, place, r, groupWait+groupGrace)
-	if failure != nil && failure.Code == ErrNotFound {
-		// The node is older, or the group is missing. The request for the whole map tells which.
-		r.target = groupPath(g.name)
-		if known.etag != "" {
-			r.target, r.header = r.target+wait, map[string]string{"If-None-Match": known.etag}
-		}
-		in, failure = g.client.calls.ask(ctx, place, r, groupWait+groupGrace)
+	if failure != nil {
+		return false, failure
 	}
-	if failure != nil || in.status == http.StatusNotModified {
-		return failure == nil, failure
-	}
-	at, ok := groupStamp(body, in.header.Get("ETag"))
+	at, ok := groupStamp(body)
 	if !ok {
 		return false, notFromANode(in, r)
 	}
 	if !at.mayReplace(known.stamp) {
 		return false, nil
 	}
-	known.advance(body, at, in.header.Get("ETag"))
+	known.advance(body, at)
 	return true, nil
 }
 
@@ -253,17 +236,17 @@ func (g *Group) poll(ctx context.Context, place int) (bool, *Error) {
 type groupMap struct {
 	groupmap.Map
 	stamp
-	cursor, etag string // A map from an older node has an ETag and no cursor.
+	cursor string
 }
 
-// groupStamp returns false for a malformed response. An older node names its cluster only in the ETag.
-func groupStamp(update groupmap.Update, etag string) (stamp, bool) {
-	cluster, _, _ := strings.Cut(or(update.ClusterID, strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)), "-")
-	return stampOf(cluster, update.Version)
+// groupStamp returns false for a malformed response.
+func groupStamp(update groupmap.Update) (stamp, bool) {
+	at, ok := stampOf(update.ClusterID, update.Version)
+	return at, ok && update.Cursor != ""
 }
 
-func (m *groupMap) advance(update groupmap.Update, at stamp, etag string) {
-	m.stamp, m.cursor, m.etag = at, update.Cursor, etag
+func (m *groupMap) advance(update groupmap.Update, at stamp) {
+	m.stamp, m.cursor = at, update.Cursor
 	m.Apply(update)
 }
 

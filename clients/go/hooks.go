@@ -312,8 +312,6 @@ func (r reportRoute) Put(ctx context.Context, report *progress.Report) (progress
 	switch _, failure := r.client.home.ask(ctx, 0, put, shorter(reportTimeout, r.client.home.timeout)); {
 	case failure == nil:
 		return response, nil
-	case failure.Code == ErrNotFound:
-		return response, &progress.Failure{Reason: "the node's version takes no reports from programs", Err: failure}
 	case failure.passing && failure.Code != ErrUnexpectedResponse:
 		return response, &progress.Failure{IsPassing: true}
 	default:

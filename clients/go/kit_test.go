@@ -49,11 +49,11 @@ func TestAppliesChangesAndLeavesTheEarlierMapAlone(t *testing.T) {
 		}
 		return mapUpdate{Cluster{ID: "c1", PartitionMap: changes, Config: &ClusterConfig{PartitionCount: 2}}, "c", full}
 	}
-	first := new(clusterMap).after(update(true, "a", 0, 1), 1, "")
-	next := first.after(update(false, "b", 1), 2, "")
+	first := new(clusterMap).after(update(true, "a", 0, 1), 1)
+	next := first.after(update(false, "b", 1), 2)
 	expect.Equal(t, first.partition(1).PrimaryNode+next.partition(0).PrimaryNode+next.partition(1).PrimaryNode, "aab")
-	expect.Equal(t, next.after(update(false, "b", 2), 3, "") == nil, true)
-	expect.Equal(t, next.after(update(true, "b", 1), 3, "") == nil, true)
+	expect.Equal(t, next.after(update(false, "b", 2), 3) == nil, true)
+	expect.Equal(t, next.after(update(true, "b", 1), 3) == nil, true)
 }
 
 // A fakeCluster has the nodes a and b, and one partition. The index of its log is the number of its events.
@@ -87,15 +87,17 @@ func (f *fakeCluster) handle(one call) {
 	defer f.mutex.Unlock()
 	index, query := strconv.Itoa(len(f.events)), one.URL.Query()
 	since, err := strconv.Atoi(query.Get("since"))
+	cursor := f.id + "-" + f.primary
 	switch {
 	case one.URL.Path == "/health/detailed":
 		one.respond(200, `{"node_id":"a"}`)
-	case one.URL.Path == "/v1/map": // The nodes are older.
-		one.refuse(404, ErrNotFound)
-	case one.URL.Path == "/cluster":
+	case one.URL.Path == "/v1/map" && query.Get("since") == cursor && query.Get("wait") != "0ms":
+		f.polls = append(f.polls, one)
+	case one.URL.Path == "/v1/map":
 		one.respond(200, fmt.Sprintf(`{"cluster":{"id":%q,"nodes":[{"id":"a","ip":"a:1"},{"id":"b","ip":"b:1"}],
 			"config":{"partition_count":1},"partition_map":{"partitions":{"partition-0":
-			{"id":"partition-0","primary_node":%q,"replica_nodes":[]}}}}}`, f.id, f.primary), indexHeader, index)
+			{"id":"partition-0","primary_node":%q,"replica_nodes":[]}}}},"cursor":%q,"full":true}`,
+			f.id, f.primary, cursor), indexHeader, index)
 	case err != nil:
 		one.respond(200, `{"last_seq":`+index+"}", indexHeader, index)
 	case since+1 < f.oldest:

@@ -38,8 +38,8 @@ func checkMaxAge(config Config) error {
 }
 
 // confirm records a response after it has been applied to the map. The age counts from the start of the request,
-// because the response may have been delayed. An older node reports no age, so only its silence counts. The result
-// is false if the node lags so much that another one should be tried.
+// because the response may have been delayed. The result is false if the node lags so much that another one should
+// be tried.
 func (a *mapAge) confirm(sentAt time.Duration, in *response) bool {
 	if a.limit == 0 {
 		return true
@@ -56,7 +56,7 @@ func (a *mapAge) confirm(sentAt time.Duration, in *response) bool {
 
 // age returns how long ago a quorum confirmed the node's state, unless the node does not know that.
 func (r *response) age() (_ time.Duration, isKnown bool) {
-	millis, err := strconv.ParseUint(or(r.header.Get(ageHeader), "0"), 10, 32)
+	millis, err := strconv.ParseUint(r.header.Get(ageHeader), 10, 32)
 	return time.Duration(millis) * time.Millisecond, err == nil
 }
 

@@ -19,9 +19,8 @@ func TestCountsTheAgeFromTheStartOfTheRequest(t *testing.T) {
 	expect.Equal(t, confirm(10*time.Second, "300"), true)
 	expect.Equal(t, confirm(11*time.Second, "1500"), false)
 	expect.Equal(t, confirm(11*time.Second, "unknown"), false)
+	expect.Equal(t, confirm(20*time.Second, ""), false)
 	expect.Equal(t, age.staleAt.Load(), 11700*time.Millisecond)
-	expect.Equal(t, confirm(20*time.Second, ""), true)
-	expect.Equal(t, age.staleAt.Load(), 22*time.Second)
 }
 
 func TestGivesUpItsRolesAfterASuspendUntilTheMapIsConfirmed(t *testing.T) {

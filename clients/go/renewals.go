@@ -110,10 +110,10 @@ func (r *renewals) takeFailure(grant *Grant, now time.Duration) {
 		grant.Fail("no progress for " + timeout.String())
 	}
 	if reason := grant.failure.Swap(nil); reason != nil {
-		r.rules.Fail(grant.Partition, grant.Epoch, *reason, now)
+		r.rules.Fail(grant.Partition, grant.Epoch, *reason)
 	}
 	if reason := grant.failedStart.Swap(nil); reason != nil {
-		r.rules.StartFailed(grant.Partition, grant.Epoch, *reason, now)
+		r.rules.StartFailed(grant.Partition, grant.Epoch, *reason)
 	}
 }
 
@@ -199,7 +199,6 @@ func (r *renewals) send(on *lane, now time.Duration) {
 		LeaseMs int64 `json:"lease_ms"`
 		Grants  []lease.Grant
 		Count   int `json:"partition_count"`
-		Level   int `json:"feature_level"`
 	}
 	out := request{method: http.MethodPost, target: r.path() + "?wait=" + durationText(wait), into: &renewed}
 	out.json = r.body(done.report)
@@ -212,7 +211,7 @@ func (r *renewals) send(on *lane, now time.Duration) {
 		}
 		done.response = lease.Response{
 			Version: renewed.Version, Lease: time.Duration(renewed.LeaseMs) * time.Millisecond, Grants: renewed.Grants,
-			PartitionCount: renewed.Count, FeatureLevel: renewed.Level,
+			PartitionCount: renewed.Count,
 		}
 		r.exchanges <- done
 	})

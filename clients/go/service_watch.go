@@ -161,12 +161,10 @@ func (w *ServiceWatch) follow(ctx context.Context) {
 		case failure != nil:
 			turn.failed(ctx, failure.retryAfter)
 		case wait == 0: // The backoff continues until a node also serves a poll that waits.
-		case w.cursor != cursor:
-			turn.failures = 0
-		case now-sentAt < minPollDuration: // The node does not wait, because it is stopping.
+		case w.cursor == cursor && now-sentAt < minPollDuration: // The node does not wait, because it is stopping.
 			turn.failed(ctx, 0)
 		default:
-			turn.wasQuiet()
+			turn.failures = 0
 		}
 	}
 }

@@ -103,12 +103,10 @@ func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items
 			return failure
 		case failure != nil:
 			turn.failed(ctx, failure.retryAfter)
-		case advanced:
-			turn.failures = 0
-		case time.Since(began) < minPollDuration: // the node does not wait, because it stops
+		case !advanced && time.Since(began) < minPollDuration: // The node does not wait, because it is stopping.
 			turn.failed(ctx, 0)
 		default:
-			turn.wasQuiet()
+			turn.failures = 0
 		}
 	}
 }
@@ -126,11 +124,6 @@ func (c *calls) rotation() *rotation { return &rotation{endpoints: c.endpoints, 
 func (r *rotation) choose() int {
 	r.place = r.endpoints.Choose(r.place)
 	return r.place
-}
-
-// wasQuiet follows a poll that has not advanced the source.
-func (r *rotation) wasQuiet() {
-	r.place, r.failures = r.endpoints.AfterQuietPoll(r.place, time.Now()), 0
 }
 
 // failed moves on to the next node, and pauses after each round.

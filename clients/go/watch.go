@@ -63,7 +63,7 @@ func (c *Client) WatchKeyFrom(ctx context.Context, key, cursor string) (*Stream[
 }
 
 func (c *Client) watch(ctx context.Context, query url.Values, cursor string) (*Stream[Change], error) {
-	from := &watchSource{query: query, isSynced: cursor != ""}
+	from := &watchSource{query: query}
 	if cursor != "" {
 		query.Set("cursor", cursor)
 	}
@@ -85,8 +85,7 @@ type watchPage struct {
 }
 
 type watchSource struct {
-	query    url.Values
-	isSynced bool
+	query url.Values
 }
 
 func (w *watchSource) request(wait time.Duration, page *watchPage) request {
@@ -100,10 +99,6 @@ func (w *watchSource) take(page watchPage) []Change {
 	changes := make([]Change, len(page.Changes))
 	for i, received := range page.Changes {
 		changes[i] = Change{received.Change, received.value(), received.Expired, received.Cursor}
-		w.isSynced = received.Change == Synced || w.isSynced && received.Change != Reset
-	}
-	if w.isSynced && len(changes) > 0 { // An older node marks no change, but never splits a transaction.
-		changes[len(changes)-1].Cursor = page.Cursor
 	}
 	return changes
 }

@@ -48,8 +48,7 @@ type WorkerOptions struct {
 	Weight int
 	// Address, a host:port, and Zone are published to routers; see [Holder].
 	Address, Zone string
-	// MaxPartitions limits the partitions that the worker gets; 0 means no limit. A limit needs
-	// feature level 3.
+	// MaxPartitions limits the partitions that the worker gets; 0 means no limit.
 	MaxPartitions int
 	// ProgressTimeout fails a grant when its Progress has not been called for this long; 0 means never.
 	ProgressTimeout time.Duration

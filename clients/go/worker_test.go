@@ -55,7 +55,7 @@ func newWorkerTest(t *testing.T, options WorkerOptions) *workerTest {
 }
 
 func grantTo(one call, version int, grants string) {
-	one.respond(200, fmt.Sprintf(`{"version":%d,"lease_ms":3600000,"feature_level":3,"grants":[%s]}`, version, grants))
+	one.respond(200, fmt.Sprintf(`{"version":%d,"lease_ms":3600000,"grants":[%s]}`, version, grants))
 }
 
 func (s *workerTest) next() call { s.t.Helper(); return expect.Receive(s.t, s.calls) }
@@ -205,14 +205,12 @@ func TestAWorkerRenewsWhileLostHoldsUpTheLeaveThatCloseHasBegun(t *testing.T) {
 
 func TestARouterNeverGoesBackToAnOlderMapAndAsksNoNodeForAnOwner(t *testing.T) {
 	node, calls := scriptedNode(t)
-	next := func() call { // The node is older, and lacks the route for changes.
-		expect.Receive(t, calls).refuse(404, ErrNotFound)
-		return expect.Receive(t, calls)
-	}
+	next := func() call { return expect.Receive(t, calls) }
 	respondWithOwner := func(version int, worker string) {
 		const format = `{"kind":"partitions","version":%d,"partition_count":64,"workers":[{"id":%[2]q,"address":"a:1"}],
-			"partitions":[{"partition":"partition-48","state":"held","worker":%[2]q,"epoch":3}]}`
-		next().respond(200, fmt.Sprintf(format, version, worker), "ETag", fmt.Sprintf(`"c1-%d"`, version))
+			"partitions":[{"partition":"partition-48","state":"held","worker":%[2]q,"epoch":3}],
+			"cluster_id":"c1","cursor":"at-%[1]d","full":true}`
+		next().respond(200, fmt.Sprintf(format, version, worker))
 	}
 	group := newTestClient(t, time.Hour, node).Group("g")
 	first := inBackground(func() error { return expect.ErrorOf(group.Owners(background)) })
@@ -221,7 +219,7 @@ func TestARouterNeverGoesBackToAnOlderMapAndAsksNoNodeForAnOwner(t *testing.T) {
 	respondWithOwner(7, "bob")
 	respondWithOwner(6, "cid")
 	poll := next()
-	expect.Equal(t, poll.Header.Get("If-None-Match"), `"c1-7"`)
+	expect.Equal(t, poll.URL.Query().Get("since"), "at-7")
 	wanted := Owner{"partition-48", 3, "held", &Holder{ID: "bob", Address: "a:1"}}
 	expect.Equal(t, expect.Must(group.Owner(background, "user:123")), wanted)
 

@@ -49,7 +49,7 @@ func (m *Map) Apply(update Update) {
 	if update.Kind == "tasks" {
 		m.numbered = 0
 	}
-	if update.Full || update.Cursor == "" || m.grants == nil {
+	if update.Full || m.grants == nil {
 		m.workers, m.grants = map[string]Worker{}, make(map[string]Grant, len(update.Partitions))
 	}
 	for _, id := range update.RemovedWorkers {

@@ -5,14 +5,10 @@ import (
 	"time"
 )
 
-// For this long after a failure, no quiet poll moves to that node.
-const avoidedFor = time.Minute
-
 type endpoint struct {
-	base          string
-	failedAt      time.Time // A later response resets it.
-	reportsStalls bool      // The node ends its long polls when it is cut off from the cluster.
-	refuses       bool      // The last connection was refused or reset before its timeout.
+	base     string
+	failedAt time.Time // A later response resets it.
+	refuses  bool      // The last connection was refused or reset before its timeout.
 }
 
 // Endpoints are the addresses of a client. A place is an index into them. It stays valid, because the list never
@@ -50,10 +46,10 @@ func (e *Endpoints) Base(place int) string {
 }
 
 // Responded records that a node has served a request.
-func (e *Endpoints) Responded(place int, reportsStalls bool) {
+func (e *Endpoints) Responded(place int) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.all[place].failedAt, e.all[place].reportsStalls = time.Time{}, reportsStalls
+	e.all[place].failedAt = time.Time{}
 	e.last = place
 }
 
@@ -107,19 +103,6 @@ func (e *Endpoints) choose(place int) int {
 		}
 	}
 	return best
-}
-
-// AfterQuietPoll moves on only from an older node, whose silence may mean that it is cut off.
-func (e *Endpoints) AfterQuietPoll(place int, now time.Time) int {
-	e.mutex.Lock()
-	defer e.mutex.Unlock()
-	for i := 1; i < len(e.all) && !e.all[place].reportsStalls; i++ {
-		if other := (place + i) % len(e.all); now.Sub(e.all[other].failedAt) > avoidedFor {
-			e.all[other].failedAt = time.Time{}
-			return other
-		}
-	}
-	return place
 }
 
 // Learn adds the base URLs of the cluster's members. A new member replaces a former one.

@@ -32,9 +32,8 @@ func TestFollowsRestoresButNoOtherCluster(t *testing.T) {
 func TestReturnsToAFailedNodeOnlyWhenTheOthersHaveFailed(t *testing.T) {
 	e, now := NewEndpoints([]string{"a", "b", "c"}), time.Now()
 	expect.Equal(t, e.Failed(0, now), 1)
-	expect.Equal(t, e.AfterQuietPoll(2, now), 1)
-	e.Responded(2, true)
-	expect.Equal(t, e.AfterQuietPoll(2, now.Add(time.Hour)), 2)
+	e.Responded(2)
+	expect.Equal(t, e.Choose(0), 1)
 	expect.Equal(t, e.Failed(2, now.Add(1)), 1)
 	expect.Equal(t, e.Failed(1, now.Add(2)), 0)
 }

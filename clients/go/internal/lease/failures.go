@@ -6,7 +6,6 @@ import (
 )
 
 const (
-	localRetryPause       = time.Second
 	maxStopTime           = time.Minute // This is a group's default release_timeout.
 	maxFailuresPerRequest = 256
 	// Work that fails this many times in a row, however long each attempt ran, gives its partition back.
@@ -18,29 +17,27 @@ type Failure struct {
 	Partition string `json:"partition"`
 	Epoch     uint64 `json:"epoch"`
 	Reason    string `json:"reason"`
-	at        time.Duration
 	wasSent   bool
 }
 
-// Fail stops the work on a grant, and reports the failure until the cluster orders the release. Below
-// feature level 3, the work starts again after a second.
-func (w *Worker) Fail(partition string, epoch uint64, reason string, now time.Duration) {
+// Fail stops the work on a grant, and reports the failure until the cluster orders the release.
+func (w *Worker) Fail(partition string, epoch uint64, reason string) {
 	if w.failures[partition] == nil {
-		w.failures[partition] = &Failure{Partition: partition, Epoch: epoch, Reason: reason, at: now}
+		w.failures[partition] = &Failure{Partition: partition, Epoch: epoch, Reason: reason}
 	}
 }
 
 // StartFailed counts a failure of work that will be started again, and fails the grant after too many.
-func (w *Worker) StartFailed(partition string, epoch uint64, reason string, now time.Duration) {
+func (w *Worker) StartFailed(partition string, epoch uint64, reason string) {
 	grant := Grant{Partition: partition, Epoch: epoch}
 	w.failedStarts[grant]++
 	if w.failedStarts[grant] >= maxFailedStarts {
-		w.Fail(partition, epoch, reason, now)
+		w.Fail(partition, epoch, reason)
 	}
 }
 
 func (w *Worker) reports(failure *Failure) bool {
-	return w.upgraded && w.grants[failure.Partition] == Grant{Partition: failure.Partition, Epoch: failure.Epoch}
+	return w.grants[failure.Partition] == Grant{Partition: failure.Partition, Epoch: failure.Epoch}
 }
 
 func (w *Worker) takeFailuresToSend() (failed []Failure) {
@@ -62,11 +59,11 @@ func (w *Worker) reviewFailures(now time.Duration) {
 		}
 	}
 	for partition, failure := range w.failures {
-		if !w.Has(partition, failure.Epoch) || !w.upgraded && now >= failure.at+localRetryPause {
+		if !w.Has(partition, failure.Epoch) {
 			delete(w.failures, partition)
 		}
 	}
-	if !w.upgraded {
+	if !w.hasLease {
 		return
 	}
 	for partition := range w.work {
@@ -81,10 +78,10 @@ func (w *Worker) reviewFailures(now time.Duration) {
 		reason := "the earlier work on " + partition + " has not stopped"
 		if w.counts[partition] != w.count {
 			for name, grant := range w.grants {
-				w.Fail(name, grant.Epoch, reason, now)
+				w.Fail(name, grant.Epoch, reason)
 			}
 		} else if isGranted {
-			w.Fail(partition, own.Epoch, reason, now)
+			w.Fail(partition, own.Epoch, reason)
 		}
 	}
 }

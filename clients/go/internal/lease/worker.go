@@ -33,8 +33,7 @@ type Response struct {
 	Version        uint64
 	Lease          time.Duration
 	Grants         []Grant
-	PartitionCount int // This is 0 in a group of tasks, and at an older node.
-	FeatureLevel   int // Failures and confirmations are sent only from level 3 on.
+	PartitionCount int // This is 0 in a group of tasks.
 }
 
 // A Worker decides what a worker may work on, and what it has to tell the cluster. It is pure, and for one
@@ -57,7 +56,6 @@ type Worker struct {
 	stopping map[string]time.Duration // when each work was told to stop
 	leaving  bool
 
-	upgraded     bool
 	failures     map[string]*Failure
 	failedStarts map[Grant]int
 	forfeited    map[string]bool // The cluster has already taken these partitions from their work.
@@ -121,10 +119,7 @@ func (w *Worker) Heard(request Report, response Response, now time.Duration) boo
 		return false
 	}
 	w.version, w.lease, w.hasLease = response.Version, response.Lease, true
-	w.countWasRefused, w.upgraded = false, response.FeatureLevel >= 3
-	if response.PartitionCount != 0 {
-		w.count = response.PartitionCount
-	}
+	w.countWasRefused, w.count = false, response.PartitionCount
 	// A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
 	for _, grant := range response.Grants {
 		if epoch, works := w.work[grant.Partition]; works && now >= w.leaseEnd && epoch != grant.Epoch {
@@ -172,7 +167,7 @@ func (w *Worker) usesOtherCount() bool {
 }
 
 func (w *Worker) countToConfirm() int {
-	if !w.upgraded || !w.FollowsCount || w.countWasRefused || w.leaving || w.usesOtherCount() {
+	if !w.FollowsCount || w.countWasRefused || w.leaving || w.usesOtherCount() {
 		return 0
 	}
 	return w.count
@@ -187,9 +182,6 @@ func (w *Worker) Advance(now time.Duration) (stop, start []Grant) {
 	for partition, epoch := range w.work {
 		grant := Grant{Partition: partition, Epoch: epoch}
 		continues := !w.leaving && w.grants[partition] == grant && w.failures[partition] == nil
-		if continues && w.counts[partition] == 0 { // The work began at an older node.
-			w.counts[partition] = w.count
-		}
 		if _, stops := w.stopping[partition]; (!continues || w.counts[partition] != w.count) && !stops {
 			w.stopping[partition] = now
 			stop = append(stop, grant)
@@ -252,7 +244,6 @@ func (w *Worker) released() (released []Grant) {
 // lapse forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void.
 func (w *Worker) lapse() {
 	w.hasLease, w.grants, w.version, w.count, w.lastIgnored = false, nil, 0, 0, w.lastRequest
-	w.upgraded = false
 }
 
 func sorted(grants []Grant) []Grant {

@@ -26,16 +26,16 @@ func advance(w *Worker, now time.Duration) (taken steps) {
 }
 
 func lease10(version uint64, grants ...Grant) Response {
-	return Response{version, 10 * s, grants, 0, 3}
+	return Response{version, 10 * s, grants, 0}
 }
 
 func TestStartsAndConfirmsANewCountOnlyAfterTheFormerWorkHasEnded(t *testing.T) {
 	for follows, confirmed := range map[bool]int{true: 2, false: 0} {
 		w := NewWorker(2 * s)
 		w.FollowsCount = follows
-		w.Heard(w.Request(0), Response{1, 10 * s, []Grant{{"parent", 1, false}}, 1, 3}, 0)
+		w.Heard(w.Request(0), Response{1, 10 * s, []Grant{{"parent", 1, false}}, 1}, 0)
 		w.Advance(0)
-		w.Heard(w.Request(0), Response{2, 10 * s, []Grant{{"parent", 2, false}, {"child", 2, false}}, 2, 3}, 0)
+		w.Heard(w.Request(0), Response{2, 10 * s, []Grant{{"parent", 2, false}, {"child", 2, false}}, 2}, 0)
 		stop, start := w.Advance(0)
 		expect.Equal(t, [3]int{len(stop), len(start), w.Request(0).ConfirmedCount}, [3]int{1, 0, 0})
 		w.Stopped("parent")
@@ -151,7 +151,7 @@ func TestFailsAGrantAfterRepeatedFailedStarts(t *testing.T) {
 	w := NewWorker(2 * s)
 	hear(t, w, 0, 1, a)
 	for start := 1; start <= maxFailedStarts; start++ {
-		w.StartFailed("a", 5, "disk full", s-time.Duration(maxFailedStarts-start)*time.Hour)
+		w.StartFailed("a", 5, "disk full")
 		expect.Equal(t, w.HasUnsentChanges(), start == maxFailedStarts)
 	}
 	expect.Equal(t, advance(w, s), stops(a))
