@@ -29,7 +29,8 @@ def map_body(nodes: list[dict[str, object]], cluster: str = CLUSTER, **changes: 
     """Returns a map with one partition, whose primary is `a` unless `changes` say otherwise."""
     partition = {"id": "partition-0", "primary_node": "a", "replica_nodes": ["b", "c"], "epoch": 7}
     partitions = {"partition-0": partition | {"state": "active"} | changes}
-    return {"cluster": {"id": cluster, "nodes": nodes, "partition_map": {"partitions": partitions}}}
+    body = {"id": cluster, "nodes": nodes, "partition_map": {"partitions": partitions}}
+    return {"cluster": body, "cursor": "1", "full": True}
 
 
 class ProgramNode:

@@ -123,7 +123,7 @@ class SimulatedCluster:
                 return True
             case Copied():
                 return self.report(report.partition, node, report.order)
-            case CopiedBatch() if self.index % 4:  # Some batches are refused, as by an older node.
+            case CopiedBatch() if self.index % 4:  # Some batches fail, so that copies are also reported singly.
                 for copied in report.copies:
                     self.take(node, copied)
                 return True
@@ -165,7 +165,7 @@ class SimulatedCluster:
 
     def ownership(self) -> OwnershipMap:
         partitions = SharedArray([self._ownership(partition) for partition in self.partitions])
-        return OwnershipMap(self.index, partitions, 1 << 32, self.index, True, dict(self.stores))
+        return OwnershipMap(self.index, partitions, 1 << 32, self.index, dict(self.stores))
 
     def _ownership(self, partition: Partition) -> PartitionOwnership:
         first = partition.owners[0]

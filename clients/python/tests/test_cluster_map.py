@@ -5,7 +5,7 @@ from clusterkit.shared_array import SharedArray
 
 
 def cluster(primary: str, cluster_id: str = "c100010001") -> dict:
-    """As GET /cluster has it, with two nodes and one partition."""
+    """As GET /v1/map has it, with two nodes and one partition."""
     partition = {
         "id": "partition-0",
         "primary_node": primary,
@@ -20,6 +20,8 @@ def cluster(primary: str, cluster_id: str = "c100010001") -> dict:
     return {
         "cluster": {"id": cluster_id, "nodes": nodes, "partition_map": partition_map},
         "hash_config": {"modulo": 1},
+        "cursor": "one",
+        "full": True,
     }
 
 

@@ -64,11 +64,11 @@ class FailoverTest(Story):
         self.assertEqual((len(frozen.asked), len(well.asked)), (3, 1))
 
     @patch("clusterkit.feed.MAX_POLL_WAIT", 0.0)
-    def test_a_quiet_watch_leaves_only_an_older_node(self) -> None:
+    def test_a_quiet_watch_stays_with_its_node(self) -> None:
         quiet = Reply(QUIET, headers=CLUSTER)
-        older, newer = self.node(one_by_one(Reply(QUIET))), self.node(one_by_one(quiet, quiet, SYNCED))
-        self.client(older.address, newer.address).watch("k").next(TIMEOUT)
-        self.assertEqual((len(older.asked), len(newer.asked)), (2, 3))
+        first, other = self.node(one_by_one(quiet, quiet, SYNCED)), self.node(one_by_one(SYNCED))
+        self.client(first.address, other.address).watch("k").next(TIMEOUT)
+        self.assertEqual((len(first.asked), len(other.asked)), (3, 0))
 
     def test_a_first_write_keeps_the_index_from_before_its_first_attempt(self) -> None:
         expired = refusal(409, "idempotency_expired", "unknown")

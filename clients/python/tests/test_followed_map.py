@@ -1,69 +1,38 @@
 import unittest
-from unittest.mock import patch
 
 from fake_node import Asked, Reply, refusal
 from story import Gate, Story
 from test_cluster_map import cluster
 
 
-class ChangingCluster:
-    """Its partition moves from node a to node b when the test opens the gate. Its nodes are older."""
-
-    def __init__(self) -> None:
-        self.moves, self.followed, self.end = Gate(), Gate(), Gate()
-        self.has_sent_event = False
-        self.behind = 0  # so many answers are still those of before the move
-
-    def answer(self, asked: Asked) -> Reply:
-        if asked.path == "/v1/map":
-            return refusal(404, "not_found")
-        if asked.path == "/v1/events":
-            return self._events(asked.query.get("since"))
-        moved = self.moves.is_open and self.behind == 0
-        self.behind = max(self.behind - 1, 0)
-        return Reply(cluster(primary="b" if moved else "a"), index=20 if moved else 10)
-
-    def _events(self, since: str | None) -> Reply:
-        if since is None and self.has_sent_event:
-            return Reply({"events": [], "last_seq": 2}, index=20)
-        if since is None:
-            return Reply({"events": [], "last_seq": 1}, index=10)
-        if since == "1":
-            self.moves.wait()
-            self.has_sent_event = True
-            return Reply({"events": [{"seq": 2, "type": "partition_change"}], "last_seq": 2}, index=20)
-        self.followed.open()  # whoever asks for the next event has dealt with this one
-        self.end.wait()
-        return Reply({"events": [], "last_seq": 2}, index=20)
-
-
 class FollowedMapTest(Story):
-    def setUp(self) -> None:
-        self.cluster = ChangingCluster()
-        self.addCleanup(self.cluster.end.open)
-        self.addCleanup(self.cluster.moves.open)
-        self.fake = self.node(self.cluster.answer)
-        self.map = self.client(self.fake.address)
+    def test_owners_follow_the_changes_without_requests(self) -> None:
+        moves, followed, end = Gate(), Gate(), Gate()
+        self.addCleanup(end.open)
+        self.addCleanup(moves.open)
 
-    def primary(self) -> str | None:
-        primary = self.map.owners("key").primary
-        return primary and primary.id
+        def answers(asked: Asked) -> Reply:
+            if not asked.query:
+                return Reply(cluster("a"), index=10)
+            if asked.query["since"] == "two":
+                followed.open()
+                end.wait()
+            moves.wait()
+            return Reply(cluster("b") | {"cursor": "two"}, index=20)
 
-    def test_owners_follow_the_events_without_requests(self) -> None:
-        self.assertEqual(self.primary(), "a")
-        self.cluster.moves.open()
-        self.cluster.followed.wait()
-        asked = len(self.fake.asked)
+        node = self.node(answers)
+        client = self.client(node.address)
+        self.assertEqual(getattr(client.owners("key").primary, "id", None), "a")
+        moves.open()
+        followed.wait()
         for _ in range(100):
-            self.assertEqual(self.primary(), "b")
-        self.assertEqual(len(self.fake.asked), asked)
+            self.assertEqual(getattr(client.owners("key").primary, "id", None), "b")
+        self.assertEqual(len(node.asked), 3)
 
-    def test_a_map_from_before_the_event_is_not_taken(self) -> None:
-        self.assertEqual(self.primary(), "a")
-        self.cluster.behind = 2
-        self.cluster.moves.open()
-        self.cluster.followed.wait()
-        self.assertEqual(self.primary(), "b")
+    def test_raises_the_error_of_a_node_that_lacks_the_route(self) -> None:
+        node = self.node(lambda _: refusal(404, "not_found"))
+        self.assertEqual(self.refused(lambda: self.client(node.address).owners("key")).code, "not_found")
+        self.assertEqual([asked.path for asked in node.asked], ["/v1/map"])
 
 
 class ChangesTest(Story):
@@ -89,21 +58,18 @@ class ChangesTest(Story):
 class NewClusterTest(Story):
     """Somebody has emptied the data folders and started the nodes again."""
 
-    @patch("clusterkit.followed_map.MAX_SILENCE", 0.01)
     def test_owners_are_those_of_the_cluster_that_answers_now(self) -> None:
-        founded, map_was_read, noticed = Gate(), Gate(), Gate()
+        founded, noticed, end = Gate(), Gate(), Gate()
+        self.addCleanup(end.open)
 
         def answers(asked: Asked) -> Reply:
-            if asked.path == "/v1/map":
-                return refusal(404, "not_found")
-            if asked.path == "/cluster" and founded.is_open:
-                map_was_read.open()
-                return Reply(cluster("b", "c200010001"), index=5)
-            if asked.path == "/cluster":
+            if not asked.query:
                 return Reply(cluster("a"), index=900)
-            if map_was_read.is_open:
+            if asked.query["since"] == "new":
                 noticed.open()
-            return Reply({"events": [], "last_seq": int(asked.query.get("since", 3))}, index=5)
+                end.wait()
+            founded.wait()
+            return Reply(cluster("b", "c200010001") | {"cursor": "new"}, index=5)
 
         client = self.client(self.node(answers).address)
         self.assertEqual(getattr(client.owners("key").primary, "id", None), "a")

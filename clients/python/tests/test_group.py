@@ -19,14 +19,13 @@ def map_of(version: int, worker: str, cluster: str = CLUSTER) -> Reply:
     ]
     body = {"name": "g", "kind": "tasks", "version": version, "partition_count": 2, "partitions": partitions}
     workers = [{"id": worker, "address": "h:1", "zone": "z"}]
-    return Reply(body | {"workers": workers}, headers={"ETag": f'"{cluster}-{version}"'})
+    return Reply(body | {"workers": workers, "cluster_id": cluster, "cursor": f"at-{version}", "full": True})
 
 
 class GroupTest(Story):
     def setUp(self) -> None:
         self.replies: queue.SimpleQueue[Reply | None] = queue.SimpleQueue()
         self.polls: list[Asked] = []
-        self.is_older = True
         self.fake = self.node(self.answer)
         self.addCleanup(self.replies.put, None)
         self.cluster = self.client(self.fake.address)
@@ -35,8 +34,6 @@ class GroupTest(Story):
         self.group.owners()
 
     def answer(self, asked: Asked) -> Reply | None:
-        if self.is_older and asked.path.endswith("/map"):
-            return refusal(404, "not_found")
         self.polls.append(asked)
         return self.replies.get(timeout=TIMEOUT)
 
@@ -54,16 +51,10 @@ class GroupTest(Story):
         self.assertIsNone(self.group.owner("b").worker)
         self.assertEqual(self.refused(lambda: self.group.owner("c")).code, "not_found")
         self.eventually(lambda: len(self.polls) == 2)
-        waiting = self.polls[1]
-        self.assertEqual(waiting.headers["If-None-Match"], f'"{CLUSTER}-10"')
-        self.assertEqual(waiting.query, {"wait": "5s"})
+        self.assertEqual(self.polls[1].query, {"since": "at-10", "wait": "5s"})
 
-    def test_applies_changes_once_the_node_is_upgraded(self) -> None:
-        self.is_older = False
-        self.epoch_after(Reply(status=304))
-        whole = map_of(10, "ann").body | {"cluster_id": CLUSTER, "cursor": "opaque", "full": True}
-        self.epoch_after(Reply(whole))
-        self.assertEqual(self.polls[-1].query["since"], whole["cursor"])
+    def test_applies_changes(self) -> None:
+        whole = map_of(10, "ann").body
         change = {"full": False, "version": 11, "partitions": [], "removed_partitions": ["b"]}
         self.epoch_after(Reply(whole | change | {"workers": [{"id": "ann", "address": "h:2", "zone": "z"}]}))
         self.assertEqual(self.group.owners(), {"a": Owner("a", 10, "held", Holder("ann", "h:2", "z"))})
@@ -77,7 +68,7 @@ class GroupTest(Story):
         with self.assertLogs("clusterkit"):
             self.assertEqual(self.epoch_after(refusal(401, "unauthorized")), 10)
         self.assertEqual(self.group.problem and self.group.problem.code, "unauthorized")
-        self.epoch_after(Reply(status=304))
+        self.epoch_after(map_of(10, "ann"))
         self.assertIsNone(self.group.problem)
 
     def test_knows_no_owner_while_the_group_is_deleted(self) -> None:

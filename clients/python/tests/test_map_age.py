@@ -21,10 +21,10 @@ class MapAgeTest(Story):
             self.assertEqual((is_stale_at(age, 11.4), is_stale_at(age, 11.5)), (False, True))
             self.assertEqual(age.node_lags, lags)
 
-    def test_counts_only_the_silence_of_an_older_node(self) -> None:
+    def test_stays_stale_after_a_response_without_an_age(self) -> None:
         age = MapAge(2)
-        age.confirm(10, Answer(304, {}, b""))
-        self.assertEqual((is_stale_at(age, 11.9), is_stale_at(age, 12)), (False, True))
+        age.confirm(10, Answer(200, {}, b""))
+        self.assertTrue(is_stale_at(age, 10))
 
     def test_leaves_a_node_that_lags_and_survives_a_failing_callback(self) -> None:
         reported: list[bool] = []

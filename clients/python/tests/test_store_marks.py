@@ -20,7 +20,7 @@ class StoreMarksTest(unittest.TestCase):
             self.assertIsNone(parse_mark(0, text), text)
 
     def test_a_start_names_each_node_once(self) -> None:
-        _, body = Start(True, run=5, cluster=1, marks=[MARK, MARK]).post("node-1")
+        _, body = Start(True, run=5, cluster=1, after=0, marks=[MARK, MARK]).post("node-1")
         self.assertEqual(body["nodes"], ["a/b", "ü,1", "c"])
         self.assertEqual([(mark["whole"], mark["filling"]) for mark in body["marks"]], [([0, 1], [2])] * 2)
 

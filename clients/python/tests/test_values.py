@@ -2,6 +2,7 @@ import unittest
 
 import clusterkit
 from clusterkit import Outcome
+from clusterkit.addresses import checked_address
 from fake_node import HANG_UP, Reply, one_by_one, refusal
 from story import Story
 
@@ -71,11 +72,22 @@ class UnreachableTest(Story):
 
 
 class AddressTest(unittest.TestCase):
+    def test_is_read_in_each_form_of_the_manual(self) -> None:
+        forms = {"node.example:1": "node.example:1", ":8080": "127.0.0.1:8080", "[::1]:8080": "[::1]:8080",
+                 "::1:8080": "[::1]:8080", "[fe80::1%lo]:1": "[fe80::1%lo]:1", "http://a:": "http://a:80",
+                 "HTTPS://a/b//c@/": "https://a:443/b//c@", "https://::1:8080/a": "https://[::1]:8080/a"}
+        self.assertEqual({text: str(checked_address(text)) for text in forms}, forms)
+
+    def test_shows_no_secret_in_a_refusal(self) -> None:
+        for bad in ("ann:secret@a:1", "http://ann:secret/[@a", "http://a?token=secret", "http://[a#secret"):
+            with self.subTest(bad), self.assertRaisesRegex(ValueError, "address: it has a") as raised:
+                checked_address(bad)
+            self.assertNotIn("secret", str(raised.exception))
+
     def test_must_be_a_host_and_a_port(self) -> None:
-        for good in ("127.0.0.1:8080", "[::1]:8080", "node.example:1", "https://127.0.0.1:8080/"):
-            clusterkit.Client(good).close()
-        for bad in ("127.0.0.1", "::1", "host:0", "host:65536", "ftp://host:1", "host:1/path", ""):
-            with self.subTest(bad), self.assertRaises(ValueError):
+        for bad in ("127.0.0.1", "::1", "host:0", "host:65536", "ftp://host:1", "host:1/path", "", "http://",
+                    "a:1,b:2", "a,b:2", "[::1", "[::1]x:1", "a:+1", "a\n:1", "a..b:1", "http://a:0"):
+            with self.subTest(bad), self.assertRaisesRegex(ValueError, "is not an address"):
                 clusterkit.Client(bad)
 
 

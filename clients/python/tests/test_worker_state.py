@@ -12,7 +12,7 @@ class WorkerStateTest(unittest.TestCase):
         self.state = WorkerState(stop_time=2)
 
     def hear(self, now: float, version: int, *grants: Granted) -> list[Step]:
-        self.assertTrue(self.state.heard(self.state.request(now), Response(version, 10, grants, 0, 3), now))
+        self.assertTrue(self.state.heard(self.state.request(now), Response(version, 10, grants), now))
         return self.state.advance(now)
 
     def test_starts_a_grant_once(self) -> None:
@@ -21,9 +21,9 @@ class WorkerStateTest(unittest.TestCase):
     def test_starts_and_confirms_a_new_count_only_after_the_former_work_has_ended(self) -> None:
         for follows in (True, False):
             state = WorkerState(2, follows)
-            state.heard(state.request(0), Response(1, 10, [A], 1, 3), 0)
+            state.heard(state.request(0), Response(1, 10, [A], 1), 0)
             state.advance(0)
-            state.heard(state.request(0), Response(2, 10, [Granted("a", 6), Granted("b", 6)], 2, 3), 0)
+            state.heard(state.request(0), Response(2, 10, [Granted("a", 6), Granted("b", 6)], 2), 0)
             self.assertEqual((state.advance(0), state.request(0).confirmed_count), ([STOP], 0))
             state.stopped("a")
             self.assertEqual((len(state.advance(0)), state.has_unsent_changes()), (2, follows))
@@ -95,12 +95,6 @@ class WorkerStateTest(unittest.TestCase):
         self.assertEqual([one.epoch for one in self.state.request(19).failed], [9])
         self.hear(19, 4, Granted("a", 9, True))
         self.assertEqual(self.state.request(19).released, [Granted("a", 9)])
-
-    def test_retries_a_failed_grant_locally_in_an_older_cluster(self) -> None:
-        self.state.heard(self.state.request(0), Response(1, 10, [A]), 0)
-        self.state.fail("a", 5, "disk full", 0)
-        self.assertEqual((self.state.advance(0), self.state.request(0).failed), ([], []))
-        self.assertEqual(self.state.advance(1), [START])
 
     def test_leaves_half_of_the_lease_for_other_nodes(self) -> None:
         self.assertEqual(self.state.request(0).wait, 0)

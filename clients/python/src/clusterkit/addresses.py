@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import ipaddress
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
+from urllib.parse import urlsplit
 
 _PORTS = {"http": 80, "https": 443}
-_URL = re.compile(r"(?:([^:/?#]+)://)?([^/?#]*)(.*)", re.DOTALL)
+_BARE_IPV6 = re.compile(r"^([^/]*//)((?:[^]:/[]*:){2,}[^]:/[]*)(?=:[0-9]+(?:/|$))")  # as in ::1:8080
 
 
 @dataclass(frozen=True)
@@ -28,23 +28,20 @@ class Address:
 
 def checked_address(text: str) -> Address:
     """Of HOST:PORT or http(s)://HOST[:PORT][/PATH]. Raises ValueError, which shows no password."""
-    parts = _URL.fullmatch(text)
-    assert parts is not None
-    scheme, authority, path = (parts[1] or "").lower(), parts[2], parts[3].rstrip("/")
-    server = _parse_server(authority, _PORTS.get(scheme, 0))
-    if "@" in authority or ("@" in text and server is None):
+    address = _parse(text)
+    if "@" in text and address is None:
         raise _refusal("..." + re.split("[?#]", text[text.rindex("@"):])[0], ": it has a user")
     if mark := re.search("[?#]", text):
         raise _refusal(text[: mark.end()] + "...", f": it has a {'query' if mark[0] == '?' else 'fragment'}")
-    if not text.isprintable() or " " in text or not path.isascii():
+    if not text.isprintable() or " " in text or (address and not address.path.isascii()):
         raise _refusal(text, ": it has a space, or a character that is not printable ASCII")
-    if scheme and scheme not in _PORTS:
+    if "://" in text and text.partition("://")[0].lower() not in _PORTS:
         raise _refusal(text, ": its scheme is neither http nor https")
-    if server is None:
+    if address is None:
         raise _refusal(text, "")
-    if path and not scheme:
+    if address.path and not address.scheme:
         raise _refusal(text, ": a path needs http:// or https:// before the host")
-    return Address(scheme, *server, path)
+    return address
 
 
 def with_shared_tls(addresses: Iterable[Address]) -> list[Address]:
@@ -55,30 +52,16 @@ def with_shared_tls(addresses: Iterable[Address]) -> list[Address]:
     return [one if one.scheme else replace(one, scheme="https") for one in listed]
 
 
-def _parse_server(authority: str, usual_port: int) -> tuple[str, int] | None:
-    host, colon, digits = authority.rpartition(":")
-    if not colon or authority.endswith("]"):
-        host, digits = authority, ""
-    if host.startswith("[") and host.endswith("]"):
-        host = host[1:-1]
-    elif ":" in host and not (digits and _is_ipv6(host)):
-        return None
-    if not authority or not re.fullmatch("[0-9]{0,9}", digits) or re.search(r"[][,]", host):
-        return None
-    port = int(digits) if digits else usual_port
+def _parse(text: str) -> Address | None:
+    """Returns None if the text has a user, or names no server."""
     try:
-        ascii_host = host.encode("idna").decode() if host else "127.0.0.1"
-    except UnicodeError:
-        return None
-    return (ascii_host, port) if 1 <= port <= 65535 else None
-
-
-def _is_ipv6(host: str) -> bool:
-    try:
-        ipaddress.IPv6Address(host)
+        url = urlsplit(_BARE_IPV6.sub(r"\1[\2]", text if "://" in text else "//" + text))
+        host = (url.hostname or "127.0.0.1").encode("idna").decode()
+        port = _PORTS.get(url.scheme, 0) if url.port is None else url.port
     except ValueError:
-        return False
-    return True
+        return None
+    is_server = url.netloc and port and not re.search(r"[@,]|.\[|\][^:]", url.netloc)
+    return Address(url.scheme, host, port, url.path.rstrip("/")) if is_server else None
 
 
 def _refusal(text: str, why: str) -> ValueError:

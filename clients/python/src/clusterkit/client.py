@@ -45,8 +45,8 @@ class Client(ClientBase[Worker]):
         self._calls = Calls(access)
         self._mutex = PerProcess(threading.Lock)  # It guards _workers.
         # The names are mangled, because programs have subclasses with private names.
-        self.__shards: Dependents[Shard] = Dependents(lambda shard: shard._has_ended)
-        self.__services: Dependents[Services] = Dependents(lambda services: services._calls.closed)
+        self._shards: Dependents[Shard] = Dependents(lambda shard: shard._has_ended)
+        self._services: Dependents[Services] = Dependents(lambda services: services._calls.closed)
 
     def get(self, key: str, *, local: bool = False) -> Value | None:
         """Returns the value of a key with its version, or None if the key does not exist.
@@ -260,7 +260,7 @@ class Client(ClientBase[Worker]):
         these parameters.
         """
         callbacks: dict[str, Callable[..., object]] = {"merge": merge, "drop": drop}
-        return Shard(self._calls, self._nodes, self._map, service, callbacks, self.__shards.adopt)
+        return Shard(self._calls, self._nodes, self._map, service, callbacks, self._shards.adopt)
 
     def services(self) -> Services:
         """Returns a new Services with this client's addresses, credentials, timeout and cluster.
@@ -269,7 +269,7 @@ class Client(ClientBase[Worker]):
         raises Closed if the client is closed.
         """
         services = sharing_options(Services, self, self._calls.access)
-        self.__services.adopt(services)
+        self._services.adopt(services)
         return services
 
     def close(self) -> None:
@@ -279,13 +279,13 @@ class Client(ClientBase[Worker]):
         Release locks and resign first: the client no longer renews or releases them, so they expire.
         """
         with ExitStack() as closing:  # It runs the steps in reverse, and all of them even after Ctrl-C.
-            closing.callback(self.__close_calls_and_workers)
-            for services in self.__services.close():
+            closing.callback(self._close_calls_and_workers)
+            for services in self._services.close():
                 closing.callback(services.close)
-            for shard in self.__shards.close():
+            for shard in self._shards.close():
                 closing.callback(shard.close)
 
-    def __close_calls_and_workers(self) -> None:
+    def _close_calls_and_workers(self) -> None:
         self._calls.close()
         with self._mutex.get():
             workers = list(self._workers.get())

@@ -67,17 +67,12 @@ def may_follow(cluster: int, known: int) -> bool:
     return not is_recovered or cluster >> 16 >= known >> 16
 
 
-def is_full(answer: Mapping[str, Any]) -> bool:
-    """Returns whether a response has a whole map, and not only its changes."""
-    return bool(answer.get("full", True))
-
-
 def partitions_after(
     answer: Mapping[str, Any], known: SharedArray[T], parse: Callable[[Mapping[str, Any]], T]
 ) -> SharedArray[T]:
     """Applies a response to the known partitions."""
     records = answer["cluster"]["partition_map"]["partitions"]
-    if is_full(answer):
+    if answer["full"]:
         return SharedArray([parse(records[f"partition-{number}"]) for number in range(len(records))])
     return known.replaced({int(name.removeprefix("partition-")): parse(one) for name, one in records.items()})
 
@@ -89,7 +84,7 @@ class ClusterMap:
         self, answer: Mapping[str, Any], nodes: Sequence[Node], index: int, known: ClusterMap | None = None
     ) -> None:
         """A response with changes applies to `known`. Empty `nodes` then means that they are unchanged."""
-        base = None if is_full(answer) else known
+        base = None if answer["full"] else known
         self.index: int = max(index, base.index) if base else index
         self.cluster = int(answer["cluster"]["id"], 16)
         before: SharedArray[Mapping[str, Any]] = base._partitions if base else SharedArray()

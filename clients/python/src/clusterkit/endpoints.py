@@ -12,7 +12,6 @@ from clusterkit.addresses import Address, checked_address
 from clusterkit.forks import PerProcess
 
 _MAX_MEMBERS = 8
-_AVOIDED_FOR = 60.0  # For this many seconds after a failure, no quiet poll moves to that node.
 
 
 @dataclass
@@ -21,7 +20,6 @@ class Endpoint:
 
     address: Address
     failed_at: float = -math.inf  # A later response resets it.
-    reports_stalls: bool = False  # The node ends its long polls when it is cut off from the cluster.
     refuses: bool = False  # The last connection was refused or reset before its timeout.
     is_gateway: bool = False  # The address was given and no member advertises it, as with a load balancer.
 
@@ -55,17 +53,6 @@ class Endpoints:
         gateway = self.all[place]
         needed = 1 if gateway.refuses or gateway.failed_at == -math.inf else 2
         return gateway.is_gateway and sum(one.failed_at > gateway.failed_at for one in self.all) >= needed
-
-    def after_quiet_poll(self, place: int, now: float) -> int:
-        """Returns the place for the next poll. It leaves only an older node, which may be cut off."""
-        if self.all[place].reports_stalls:
-            return place
-        count = len(self.all)
-        for other in ((place + i) % count for i in range(1, count)):
-            if now - self.all[other].failed_at > _AVOIDED_FOR:
-                self.all[other].failed_at = -math.inf
-                return other
-        return place
 
     def learn(self, listed: str) -> None:
         """Applies the header X-ClusterKit-Members. A new member replaces a former one."""

@@ -43,11 +43,10 @@ class EventFeed(Feed[Event]):
         start = {"since": str(self._last_seq), "wait": f"{int(wait * 1000)}ms"}
         return "/v1/events?" + urlencode(({} if self._last_seq is None else start) | self._types)
 
-    def _take(self, response: Answer) -> bool:
+    def _take(self, response: Answer) -> None:
         page, known = response.json(), self._last_seq or 0
         self._pending.extend(Event(event["seq"], event["type"], event) for event in page["events"])
         self.index, self._last_seq = response.index, max(page["last_seq"], known)
-        return self._last_seq != known
 
     def _recover_from(self, refusal: ClusterKitError) -> bool:
         if not isinstance(refusal, HistoryCut):

@@ -35,7 +35,6 @@ class Feed(ABC, Generic[T]):
         self._pending: deque[T] = deque()  # next() has not returned these items yet.
         self._place = self._failures = 0
         self._was_interrupted = False
-        self._advanced_at = time.monotonic()
 
     def begin(self, timeout: float | None = None) -> Plan[None]:
         """Reads the starting position, or raises ClusterKitError."""
@@ -62,8 +61,8 @@ class Feed(ABC, Generic[T]):
         """Returns the path and query of the next poll."""
 
     @abstractmethod
-    def _take(self, response: Answer) -> bool:
-        """Adds the response's items to `_pending`. Returns False if the node had nothing new."""
+    def _take(self, response: Answer) -> None:
+        """Adds the response's items to `_pending`."""
 
     def _recover_from(self, refusal: ClusterKitError) -> bool:
         """Returns whether the feed continues after this refusal."""
@@ -99,11 +98,8 @@ class Feed(ABC, Generic[T]):
             elif not self._recover_from(refusal.error):
                 raise refusal.error from None
         else:
-            self.problem, self._failures, now = None, 0, time.monotonic()
-            if self._take(response):
-                self._advanced_at = now
-            elif now - self._advanced_at >= MAX_POLL_WAIT:
-                self._place, self._advanced_at = self._nodes.endpoints.after_quiet_poll(self._place, now), now
+            self.problem, self._failures = None, 0
+            self._take(response)
 
     def _try_next_node(self, problem: ClusterKitError, min_pause: float, max_pause: float) -> Plan[None]:
         self.problem = problem

@@ -5,14 +5,12 @@ from __future__ import annotations
 import logging
 import random
 import threading
-import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from clusterkit.clock import lease_clock
 from clusterkit.cluster_map import ClusterMap, Node, Owners, node_of
 from clusterkit.errors import Closed, ClusterKitError, Forked
-from clusterkit.events import EventFeed
 from clusterkit.forks import PerProcess
 from clusterkit.map_age import MapAge
 from clusterkit.messages import Answer, NoAnswer, Request, duration_text
@@ -21,17 +19,7 @@ from clusterkit.plans import Pause, Plan, Signal, Start
 from clusterkit.primary_lease import MIN_WAIT, PrimaryLease
 from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE, Refused, pause_before
 
-OWNERS_CHANGE = (
-    "partition_change",
-    "partition_released",
-    "partition_ready",
-    "node_join",
-    "node_rejoin",
-    "node_leave",
-    "service_change",
-)
 STALE_MAP = "the partition map is older than max_age: no node with a quorum has confirmed it"
-MAX_SILENCE = 10.0  # seconds; some changes have no event, such as the start of a drain
 _WAIT = 5  # One poll waits for this many seconds.
 _GRACE = 3.0  # The response may take this many seconds longer.
 _PAUSE = 1.0  # after what should not happen
@@ -52,10 +40,9 @@ def nodes_of(nodes: Nodes) -> Plan[list[Node]]:
 
 @dataclass(frozen=True)
 class Position:
-    """Tells a node which map the client has. Older nodes lack GET /v1/map, and give an ETag but no cursor."""
+    """Tells a node which map the client has."""
 
     cursor: str = ""
-    etag: str = ""
     known: ClusterMap | None = field(default=None, compare=False)  # Changes apply to this map.
 
 
@@ -65,18 +52,8 @@ Take = Callable[[Position, Answer, float], Plan[bool]]
 
 
 def read_map(nodes: Nodes, since: Position, at_least: int = 0, timeout: float | None = None) -> Plan[Answer]:
-    """Reads the changes without waiting. An older node responds with the whole map, or with 304."""
-    target = "/v1/map" + (since.cursor and f"?since={since.cursor}")
-    try:
-        return (yield from nodes.read(target, at_least, timeout=timeout))
-    except ClusterKitError as error:
-        if error.code != "not_found":
-            raise
-    return (yield from _read_whole_map(nodes, since, at_least))
-
-
-def _read_whole_map(nodes: Nodes, since: Position, at_least: int) -> Plan[Answer]:
-    return nodes.read("/cluster", at_least, {"If-None-Match": since.etag} if since.etag else {})
+    """Reads the changes without waiting."""
+    return nodes.read("/v1/map" + (since.cursor and f"?since={since.cursor}"), at_least, timeout=timeout)
 
 
 def _take_and_confirm(read: Plan[Answer], since: Position, take: Take, age: MapAge) -> Plan[bool]:
@@ -102,15 +79,7 @@ def _poll(
         if refusal.passing:
             yield Pause(refusal.retry_after)
             return False
-        if refusal.error.code != "not_found":
-            raise refusal.error from None
-    # The node is older. The feed begins before the map is read, so that no change is missed.
-    events = EventFeed(nodes, types=OWNERS_CHANGE)
-    yield from events.begin()
-    if not (yield from _take_and_confirm(_read_whole_map(nodes, since, events.index), since, take, age)):
-        return False
-    yield from events.next(age.wait(MAX_SILENCE))
-    return True
+        raise refusal.error from None
 
 
 def keep_up(
@@ -140,8 +109,6 @@ def keep_up(
         elif age.node_lags or lease.node_lags:
             place = nodes.after(place)
             yield Pause(_PAUSE_AFTER_LAG)
-        elif position() == since:
-            place = nodes.endpoints.after_quiet_poll(place, time.monotonic())
 
 
 def _is_older(received: ClusterMap, known: ClusterMap | None) -> bool:
@@ -202,8 +169,6 @@ class FollowedMap:
         return self._nodes.local_id in (None, node.id)
 
     def _take(self, since: Position, response: Answer, sent_at: float) -> Plan[bool]:
-        if response.status == 304:
-            return True
         body = response.json()
         nodes = [node_of(record) for record in body["cluster"].get("nodes", ())]
         if any(node.address.startswith(":") for node in nodes):  # http.ip_format = port
@@ -213,7 +178,7 @@ class FollowedMap:
             return False
         with self._mutex.get():
             if not _is_older(received, self._position.known):  # Another request may have overtaken this one.
-                self._position = Position(body.get("cursor", ""), response.headers.get("etag", ""), received)
+                self._position = Position(body["cursor"], received)
             if not self.age.allows_stale_primary:
                 self.lease.renew(sent_at, response, self.known)
         self.changed.notify()

@@ -9,7 +9,6 @@ from types import TracebackType
 from clusterkit.blocks import is_exit, preserving
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError
-from clusterkit.errors import LockDelayed as LockDelayed  # noqa: F401  # Programs import it from here.
 from clusterkit.nodes import Nodes
 from clusterkit.term import LockOptions, Term, Terms, deadline_after
 from clusterkit.turns import Turns
@@ -30,7 +29,7 @@ class LockBase:
     """The part of a lock or an election that is the same with and without asyncio."""
 
     def __init__(self, terms: Terms) -> None:
-        self.__terms = terms  # The names are mangled, because programs have subclasses with private names.
+        self._terms = terms
 
     @property
     def index(self) -> int:
@@ -38,11 +37,11 @@ class LockBase:
 
         It rises with each acquisition. Send it to the protected resource, and have that reject lower ones.
         """
-        return self.__terms.latest.index
+        return self._terms.latest.index
 
     @index.setter
     def index(self, index: int) -> None:
-        self.__terms.latest.index = index
+        self._terms.latest.index = index
 
     def fence(self) -> dict[str, str]:
         """Returns the parameters of a fenced write, which `set(..., fence=this)` sends for you.
@@ -50,7 +49,7 @@ class LockBase:
         It raises ValueError before the first acquisition. After a release or a loss, the cluster refuses
         the write with Fenced.
         """
-        return self.__terms.latest.fence()
+        return self._terms.latest.fence()
 
 
 class LockPlans(LockBase):
@@ -58,12 +57,12 @@ class LockPlans(LockBase):
 
     def __init__(self, terms: Terms) -> None:
         super().__init__(terms)
-        self.__terms = terms
+        self._terms = terms
 
     @property
     def held(self) -> bool:
         """Whether the lock is held. It turns False as soon as the lock can no longer be kept."""
-        return self.__terms.latest.held
+        return self._terms.latest.held
 
 
 class Lock(LockPlans):
@@ -86,8 +85,8 @@ class Lock(LockPlans):
     def __init__(
         self, calls: Calls, nodes: Nodes, key: str, ttl: float, name: str, on_lost: Callable[[], None] | None
     ) -> None:
-        self.__terms, self.__turns = new_terms(nodes, key, ttl, name), Turns(calls)
-        super().__init__(self.__terms)
+        self._terms, self._turns = new_terms(nodes, key, ttl, name), Turns(calls)
+        super().__init__(self._terms)
         self._calls, self._on_lost = calls, on_lost
 
     def acquire(self, timeout: float | None = None) -> bool:
@@ -98,11 +97,11 @@ class Lock(LockPlans):
 
         While this Lock is held, any thread gets True again, and one release() is still enough.
         """
-        terms, deadline = self.__terms, deadline_after(timeout)
+        terms, deadline = self._terms, deadline_after(timeout)
         former = terms.latest
         if self._calls.run(former.confirm(deadline)):
             return True
-        with self.__turns.acquisition(deadline) as is_admitted:
+        with self._turns.acquisition(deadline) as is_admitted:
             if terms.latest is not former and terms.latest.held:  # Another thread has acquired it meanwhile.
                 return True
             return is_admitted and self._calls.run(terms.begin(Term(terms.options, self._on_lost), deadline))
@@ -115,11 +114,11 @@ class Lock(LockPlans):
         session, and others can acquire the lock one `ttl` later. In an outage, the client retries in the
         background until it is closed.
         """
-        self.__turns.release(self.__terms.latest)
+        self._turns.release(self._terms.latest)
 
     def __enter__(self) -> Lock:
         """Waits for the blocks of other threads and for the lock, without a timeout. Returns the lock."""
-        self.__turns.enter(self.acquire)
+        self._turns.enter(self.acquire)
         return self
 
     def __exit__(
@@ -129,6 +128,6 @@ class Lock(LockPlans):
 
         After SystemExit or KeyboardInterrupt, it waits just as long, but only logs a failure.
         """
-        key = self.__terms.options.key
+        key = self._terms.options.key
         with preserving(error if is_exit(error) else None, f"the release of the lock {key!r}"):
-            self.__turns.exit(self.release)
+            self._turns.exit(self.release)

@@ -19,7 +19,7 @@ _log = logging.getLogger("clusterkit")
 
 def reported_age(response: Answer) -> float:
     """Returns the seconds since a quorum confirmed the node's state, or infinity if that is unknown."""
-    text = response.headers.get("x-clusterkit-age-ms", "0")
+    text = response.headers.get("x-clusterkit-age-ms", "")
     return float(text) / 1000 if text.isdecimal() else math.inf
 
 
@@ -54,8 +54,7 @@ class MapAge:
     def confirm(self, sent_at: float, answer: Answer) -> None:
         """Records a response after it has been applied to the map.
 
-        The age counts from the start of the request, because the response may have been delayed. An older
-        node reports no age, so only its silence counts.
+        The age counts from the start of the request, because the response may have been delayed.
         """
         age = reported_age(answer)
         if age < self._limit:

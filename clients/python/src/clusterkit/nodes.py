@@ -165,7 +165,7 @@ class Nodes:
 
     def _learn(self, endpoint: Endpoint, response: Answer) -> None:
         cluster = response.headers.get("x-clusterkit-cluster")
-        endpoint.failed_at, endpoint.reports_stalls = -math.inf, cluster is not None
+        endpoint.failed_at = -math.inf
         # Any other refusal may come from a cluster that the client has no business with.
         if not response.index or (response.status >= 400 and response.status not in (404, 409)):
             return

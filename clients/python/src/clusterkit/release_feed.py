@@ -29,8 +29,7 @@ class ReleaseFeed(Feed[bool]):
     def _target(self, wait: float) -> str:
         return "/v1/watch?" + urlencode(self._query | {"wait": f"{int(wait * 1000)}ms"})
 
-    def _take(self, response: Answer) -> bool:
-        # With a cursor, a node that ignores the header still waits for a change of the key.
+    def _take(self, response: Answer) -> None:
+        # With a cursor, the node needs no read barrier, and sends no unchanged value.
         self._query["cursor"] = response.json()["cursor"]
         self._pending.append(True)
-        return True

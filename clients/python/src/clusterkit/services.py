@@ -16,8 +16,6 @@ from clusterkit.options import WithOptions
 
 __all__ = ["Checks", "Health", "Service", "ServicePlans", "Services", "Status"]
 
-Service.__module__ = __name__  # A pickle names this module, and every release has the class here.
-
 
 class Services(WithOptions):
     """Registers instances of services, and finds those of other programs.
@@ -31,7 +29,7 @@ class Services(WithOptions):
     def _prepare(self, access: Access) -> None:
         self._calls, self._plans = Calls(access), ServicePlans(self._nodes)
         # The name is mangled, because programs have subclasses with private names.
-        self.__owned = Owned(self._nodes.timeout)
+        self._owned = Owned(self._nodes.timeout)
 
     def register(
         self,
@@ -69,7 +67,7 @@ class Services(WithOptions):
         """
         definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
         plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
-        self.__owned.adopt(plans)
+        self._owned.adopt(plans)
         self._calls.run(plans.open(self._calls.spawn))
         return Registration(self._calls, plans)
 
@@ -80,7 +78,7 @@ class Services(WithOptions):
         """
         plans = ServiceWatchPlans(self._nodes, name, tags, self._calls.spawn)
         self._calls.run(plans.open())
-        self.__owned.adopt(plans)
+        self._owned.adopt(plans)
         return ServiceWatch(self._calls, plans)
 
     def add(
@@ -139,7 +137,7 @@ class Services(WithOptions):
         It raises no ClusterKitError. A deregistration that fails is logged to the logger `clusterkit`.
         """
         try:
-            self._calls.run(self.__owned.close())
+            self._calls.run(self._owned.close())
         finally:
             self._calls.close()
 

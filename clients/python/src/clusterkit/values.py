@@ -90,7 +90,7 @@ class Pages:
 def parse_item(entry: Mapping[str, Any]) -> tuple[str, Value]:
     data = parse_data(entry)
     if data is None:
-        raise ClusterKitError("unexpected_answer", "the node lists no values: it is of an older version")
+        raise ClusterKitError("unexpected_answer", "the node lists no values")
     return entry["key"], Value(data, entry["version"])
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any, Literal
 from urllib.parse import urlencode
 
@@ -56,21 +56,15 @@ class WatchFeed(Feed[Change]):
         if len(self._query) != 1:
             raise TypeError("a watch needs either a key or a prefix")
         self._query |= {"cursor": cursor} if cursor else {}
-        self._is_synced = bool(cursor)
 
     def _target(self, wait: float) -> str:
         return "/v1/watch?" + urlencode(self._query | {"wait": f"{int(wait * 1000)}ms"})
 
-    def _take(self, response: Answer) -> bool:
+    def _take(self, response: Answer) -> None:
         page = response.json()
         changes = [_parse_change(one) for one in page["changes"]]
         self._query["cursor"] = page["cursor"]
-        for change in changes:
-            self._is_synced = change.kind == "synced" or (self._is_synced and change.kind != "reset")
-        if changes and self._is_synced:  # An older node marks no change, but never splits a transaction.
-            changes[-1] = replace(changes[-1], cursor=page["cursor"])
         self._pending.extend(changes)
-        return bool(changes)
 
 
 class Watch(Reader[Change]):

@@ -42,8 +42,8 @@ class Client(ClientBase[Worker]):
         super()._prepare(access)
         self._calls = Calls(access)
         # The names are mangled, because programs have subclasses with private names.
-        self.__shards: Dependents[Shard] = Dependents(lambda shard: shard._has_ended)
-        self.__services: Dependents[Services] = Dependents(lambda services: services._calls.closed)
+        self._shards: Dependents[Shard] = Dependents(lambda shard: shard._has_ended)
+        self._services: Dependents[Services] = Dependents(lambda services: services._calls.closed)
 
     async def get(self, key: str, *, local: bool = False) -> Value | None:
         """Returns the value of a key with its version, or None if the key does not exist.
@@ -269,7 +269,7 @@ class Client(ClientBase[Worker]):
         with these parameters.
         """
         callbacks: dict[str, Callable[..., Awaitable[object]]] = {"merge": merge, "drop": drop}
-        return Shard(self._calls, self._nodes, self._map, service, callbacks, self.__shards.adopt)
+        return Shard(self._calls, self._nodes, self._map, service, callbacks, self._shards.adopt)
 
     def services(self) -> Services:
         """Returns a new Services with this client's addresses, credentials, timeout and cluster.
@@ -278,7 +278,7 @@ class Client(ClientBase[Worker]):
         raises Closed if the client is closed.
         """
         services = sharing_options(Services, self, self._calls.access)
-        self.__services.adopt(services)
+        self._services.adopt(services)
         return services
 
     async def close(self) -> None:
@@ -288,13 +288,13 @@ class Client(ClientBase[Worker]):
         Release locks and resign first: the client no longer renews or releases them, so they expire.
         """
         async with AsyncExitStack() as closing:  # It runs the steps in reverse, also after a cancellation.
-            closing.push_async_callback(self.__close_calls_and_workers)
-            for services in self.__services.close():
+            closing.push_async_callback(self._close_calls_and_workers)
+            for services in self._services.close():
                 closing.push_async_callback(services.close)
-            for shard in self.__shards.close():
+            for shard in self._shards.close():
                 closing.push_async_callback(shard.close)
 
-    async def __close_calls_and_workers(self) -> None:
+    async def _close_calls_and_workers(self) -> None:
         self._calls.closed = True
         workers = list(self._workers.get())
         for worker in workers:

@@ -31,8 +31,8 @@ class Lock(LockPlans):
         name: str,
         on_lost: Callable[[], object] | None,
     ) -> None:
-        self.__terms = new_terms(nodes, key, ttl, name)
-        super().__init__(self.__terms)
+        self._terms = new_terms(nodes, key, ttl, name)
+        super().__init__(self._terms)
         self._calls, self._on_lost, self._changing = calls, on_lost, OneTask("a Lock")
 
     async def acquire(self, timeout: float | None = None) -> bool:
@@ -45,8 +45,8 @@ class Lock(LockPlans):
         with self._changing:
             if self.held:  # A second task would believe that it has the lock for itself.
                 raise RuntimeError("this Lock is held already: make one for each task")
-            term = Term(self.__terms.options, self._on_lost)
-            return await self._calls.run(self.__terms.begin(term, deadline_after(timeout)))
+            term = Term(self._terms.options, self._on_lost)
+            return await self._calls.run(self._terms.begin(term, deadline_after(timeout)))
 
     async def release(self) -> None:
         """Releases the lock, so that others can acquire it at once.
@@ -57,7 +57,7 @@ class Lock(LockPlans):
         background until it is closed.
         """
         with self._changing:
-            await self._calls.run(self.__terms.latest.release())
+            await self._calls.run(self._terms.latest.release())
 
     async def __aenter__(self) -> Lock:
         """Waits for the lock without a timeout, and returns it."""
@@ -69,6 +69,6 @@ class Lock(LockPlans):
 
         After a cancellation, SystemExit or KeyboardInterrupt, it waits just as long, but only logs a failure.
         """
-        key = self.__terms.options.key
+        key = self._terms.options.key
         with preserving(error if is_exit(error) else None, f"the release of the lock {key!r}"):
             await self.release()

@@ -28,7 +28,7 @@ class Services(WithOptions):
     def _prepare(self, access: Access) -> None:
         self._calls, self._plans = Calls(access), ServicePlans(self._nodes)
         # The name is mangled, because programs have subclasses with private names.
-        self.__owned = Owned(self._nodes.timeout)
+        self._owned = Owned(self._nodes.timeout)
 
     async def register(
         self,
@@ -66,7 +66,7 @@ class Services(WithOptions):
         """
         definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
         plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
-        self.__owned.adopt(plans)
+        self._owned.adopt(plans)
         await self._calls.run(plans.open(self._calls.spawn))
         return Registration(self._calls, plans)
 
@@ -77,7 +77,7 @@ class Services(WithOptions):
         """
         plans = ServiceWatchPlans(self._nodes, name, tags, self._calls.spawn)
         await self._calls.run(plans.open())
-        self.__owned.adopt(plans)
+        self._owned.adopt(plans)
         return ServiceWatch(self._calls, plans)
 
     async def add(
@@ -138,7 +138,7 @@ class Services(WithOptions):
         It raises no ClusterKitError. A deregistration that fails is logged to the logger `clusterkit`.
         """
         try:
-            await self._calls.run(self.__owned.close())
+            await self._calls.run(self._owned.close())
         finally:
             await self._calls.close(self._nodes.timeout)
 

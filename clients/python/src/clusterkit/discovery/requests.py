@@ -111,7 +111,7 @@ class Definition:
         self.target = _instance_target(name, self.id)
         self._fields = {"address": address, "port": port, "tags": listed(tags), "meta": dict(meta or {})}
         self._checks = [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)]
-        if cluster_wide:  # Older nodes refuse the field.
+        if cluster_wide:
             self._fields["cluster_wide"] = True
 
     @property

@@ -52,7 +52,7 @@ def _parse_list(response: Answer) -> tuple[tuple[Service, ...], str]:
         found = map(parse_service, body["instances"])
         return tuple(replace(one, meta=_ReadOnlyMeta(one.meta)) for one in found), body["cursor"]
     except (ValueError, KeyError, TypeError) as error:
-        message = "the response is no list of instances with a cursor; the node may be of an older version"
+        message = "the response is no list of instances with a cursor"
         raise ClusterKitError("unexpected_answer", message) from error
 
 

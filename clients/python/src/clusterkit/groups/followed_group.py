@@ -35,12 +35,7 @@ class FollowedGroup:
         return self._map
 
     def read(self) -> Plan[None]:
-        try:
-            response = yield from self.nodes.read(f"{self.path}/map")
-        except ClusterKitError as error:
-            if error.code != "not_found":
-                raise
-            response = yield from self.nodes.read(self.path)
+        response = yield from self.nodes.read(f"{self.path}/map")
         try:
             self._take(response)
         except Refused as refusal:
@@ -68,25 +63,15 @@ class FollowedGroup:
     def _poll(self, place: int) -> Plan[bool]:
         """False: this node has an older map."""
         assert self._map is not None
-        cursor, etag = self._map.cursor, self._map.etag
-        try:
-            request = Request("GET", f"{self.path}/map" + (cursor and f"?since={cursor}&wait={_WAIT}s"))
-            response = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
-        except Refused as refusal:
-            if refusal.error.code != "not_found":
-                raise
-            # The node is older, or the group is missing. The request for the whole map tells which.
-            known = {"If-None-Match": etag} if etag else {}
-            request = Request("GET", self.path + (etag and f"?wait={_WAIT}s"), headers=known)
-            response = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
-        if response.status != 304 and not self._take(response):
+        request = Request("GET", f"{self.path}/map?since={self._map.cursor}&wait={_WAIT}s")
+        if not self._take((yield from self.nodes.ask(place, request, _WAIT + _GRACE))):
             return False
         self.problem, self._is_deleted = None, False
         return True
 
     def _take(self, response: Answer) -> bool:
         try:
-            received = GroupMap(response.json(), response.headers.get("etag", ""), self._map)
+            received = GroupMap(response.json(), self._map)
         except (ValueError, KeyError, TypeError, AttributeError):
             raise not_from_a_node(response, False) from None
         if self._map is not None and not received.may_replace(self._map):

@@ -133,8 +133,7 @@ class Grant(GrantWith[threading.Event]):
         group: The group's name.
         partition: The partition's name, such as `partition-7`, or the task's name.
         epoch: The fencing token. Every later grant of the partition has a higher one.
-        partition_count: The number of partitions to hash keys with. It is 0 in a group of tasks, and if the
-            node is too old to report it.
+        partition_count: The number of partitions to hash keys with. It is 0 in a group of tasks.
     """
 
     def _new_flag(self) -> threading.Event:

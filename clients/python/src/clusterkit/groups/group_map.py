@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from clusterkit.cluster_map import is_full, may_follow, partition_number
+from clusterkit.cluster_map import may_follow, partition_number
 from clusterkit.errors import ClusterKitError
 from clusterkit.groups.shared_dict import SharedDict
 
@@ -47,16 +47,15 @@ class Owner:
 
 
 class GroupMap:
-    def __init__(self, body: Mapping[str, Any], etag: str, known: GroupMap | None = None) -> None:
-        """A response with changes applies to `known`. An older node names its cluster in the ETag."""
-        self.etag = etag
-        self.cursor: str = body.get("cursor", "")
-        self._cluster = int(body.get("cluster_id", etag).removeprefix("W/").strip('"').partition("-")[0], 16)
+    def __init__(self, body: Mapping[str, Any], known: GroupMap | None = None) -> None:
+        """A response with changes applies to `known`."""
+        self.cursor: str = body["cursor"]
+        self._cluster = int(body["cluster_id"], 16)
         self._name: str = body["name"]
         self._version: int = body["version"]
         self._has_tasks = body["kind"] == "tasks"
         self._count: int = body["partition_count"]
-        base = None if is_full(body) else known
+        base = None if body["full"] else known
         self._workers: SharedDict[Holder] = base._workers if base else SharedDict()
         self.owners: SharedDict[Owner] = base.owners if base else SharedDict()
         self._workers = self._workers.replaced(dict.fromkeys(body.get("removed_workers", ())))

@@ -161,12 +161,12 @@ class Renewals(ABC, Generic[G]):
     def _new_grant(self, partition: str, epoch: int) -> G:
         state = self._state
         grant = self._grant(self.run.group, partition, epoch, lambda: self._stops_at, state.partition_count)
-        grant.on_failure = lambda why: self._post(lambda: state.fail(partition, epoch, why, lease_clock()))
+        grant.on_failure = lambda why: self._post(lambda: state.fail(partition, epoch, why))
         grant.give_way = self._give_way
         return grant
 
     def _start_failed(self, grant: G, reason: str) -> None:
-        self._state.start_failed(grant.partition, grant.epoch, reason, lease_clock())
+        self._state.start_failed(grant.partition, grant.epoch, reason)
 
     def _time_to_sleep(self) -> float:
         now = lease_clock()

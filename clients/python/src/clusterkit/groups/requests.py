@@ -111,7 +111,6 @@ def parse_response(answer: Answer) -> Response:
         grants = [
             Granted(one["partition"], one["epoch"], one.get("release", False)) for one in body["grants"]
         ]
-        count, level = body.get("partition_count", 0), body.get("feature_level", 0)
-        return Response(int(body["version"]), body["lease_ms"] / 1000, grants, count, level)
+        return Response(int(body["version"]), body["lease_ms"] / 1000, grants, body.get("partition_count", 0))
     except (ValueError, KeyError, TypeError):
         raise not_from_a_node(answer, True) from None

@@ -10,7 +10,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
-_LOCAL_RETRY_PAUSE = 1.0  # seconds
 _MAX_STOP_TIME = 60.0  # This is a group's default release_timeout.
 _MAX_FAILURES_PER_REQUEST = 256
 # Work that fails this many times in a row, however long each attempt ran, gives its partition back.
@@ -27,7 +26,6 @@ class Failure(NamedTuple):
     partition: str
     epoch: int
     reason: str
-    at: float
 
 
 class Step(NamedTuple):
@@ -55,8 +53,7 @@ class Response:
     version: int
     lease: float
     grants: Sequence[Granted]
-    partition_count: int = 0  # This is 0 in a group of tasks, and at an older node.
-    feature_level: int = 0  # Failures and confirmations are sent only from level 3 on.
+    partition_count: int = 0  # This is 0 in a group of tasks.
 
 
 class WorkerState:
@@ -79,7 +76,6 @@ class WorkerState:
         self._failures: dict[str, Failure] = {}
         self._sent_failures: set[Failure] = set()
         self._failed_starts: dict[Granted, int] = {}
-        self._upgraded = False
         self._sent_releases: set[Granted] = set()  # the releases of the last request
         self._version = self._last_request = self._last_ignored = 0
         self._lease = 0.0
@@ -114,9 +110,8 @@ class WorkerState:
         if response.version < self._version:  # rule Order
             return False
         self._version, self._lease, self._has_lease = response.version, response.lease, True
-        self.partition_count = response.partition_count or self.partition_count
+        self.partition_count = response.partition_count
         self._count_was_refused = False
-        self._upgraded = response.feature_level >= 3
         # A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
         if now >= self.lease_end:
             for partition, epoch, _ in response.grants:
@@ -150,8 +145,6 @@ class WorkerState:
         steps = []
         for partition, epoch in self._work.items():
             goes_on = not self._leaving and self._grants.get(partition) == Granted(partition, epoch)
-            if goes_on and not self._counts[partition]:  # The work began at an older node.
-                self._counts[partition] = self.partition_count
             goes_on &= self._counts[partition] == self.partition_count and partition not in self._failures
             if not goes_on and partition not in self._stopping:
                 self._stopping[partition] = now
@@ -169,19 +162,16 @@ class WorkerState:
         self._stopping.pop(partition, None)
         self._forfeited.discard(partition)
 
-    def fail(self, partition: str, epoch: int, reason: str, now: float) -> None:
-        """Stops the work on a grant, and reports the failure until the cluster orders the release.
+    def fail(self, partition: str, epoch: int, reason: str) -> None:
+        """Stops the work on a grant, and reports the failure until the cluster orders the release."""
+        self._failures.setdefault(partition, Failure(partition, epoch, reason))
 
-        Below feature level 3, the work starts again after a second.
-        """
-        self._failures.setdefault(partition, Failure(partition, epoch, reason, now))
-
-    def start_failed(self, partition: str, epoch: int, reason: str, now: float) -> None:
+    def start_failed(self, partition: str, epoch: int, reason: str) -> None:
         """Counts a failure of work that will be started again, and fails the grant after too many."""
         count = self._failed_starts.get(Granted(partition, epoch), 0) + 1
         self._failed_starts[Granted(partition, epoch)] = count
         if count >= _MAX_FAILED_STARTS:
-            self.fail(partition, epoch, reason, now)
+            self.fail(partition, epoch, reason)
 
     def leave(self) -> None:
         """Everything is stopped, and nothing is begun any more."""
@@ -202,18 +192,17 @@ class WorkerState:
         return self.lease_end - self._stop_time if self._has_lease else math.inf
 
     def _failures_to_report(self) -> set[Failure]:
-        failures = self._failures.values() if self._upgraded else ()
+        failures = self._failures.values()
         return {one for one in failures if self._grants.get(one.partition) == Granted(*one[:2])}
 
     def _review_failures(self, now: float) -> None:
         """Forgets the settled failures, and fails the grants that cannot start because earlier work hangs."""
         for start in [one for one in self._failed_starts if self._grants.get(one.partition) != one]:
             del self._failed_starts[start]
-        for partition, epoch, _, at in list(self._failures.values()):
-            is_granted = partition in self._grants and self._grants[partition].epoch == epoch
-            if not is_granted or (not self._upgraded and now >= at + _LOCAL_RETRY_PAUSE):
+        for partition, epoch, _ in list(self._failures.values()):
+            if partition not in self._grants or self._grants[partition].epoch != epoch:
                 del self._failures[partition]
-        if not self._upgraded:
+        if not self._has_lease:
             return
         self._forfeited |= self._work.keys() - self._grants.keys()
         for partition, since in self._stopping.items():
@@ -222,14 +211,13 @@ class WorkerState:
             blocks_all = self._counts[partition] != self.partition_count
             reason = f"the earlier work on {partition} has not stopped"
             for name in self._grants.keys() if blocks_all else self._grants.keys() & {partition}:
-                self.fail(name, self._grants[name].epoch, reason, now)
+                self.fail(name, self._grants[name].epoch, reason)
 
     def _uses_other_count(self) -> bool:
         return not set(self._counts.values()) <= {self.partition_count}
 
     def _count_to_confirm(self) -> int:
-        is_supported = self._upgraded and self._follows_count
-        may_confirm = is_supported and not self._count_was_refused and not self._leaving
+        may_confirm = self._follows_count and not self._count_was_refused and not self._leaving
         return self.partition_count if may_confirm and not self._uses_other_count() else 0
 
     def _released(self) -> set[Granted]:
@@ -244,4 +232,4 @@ class WorkerState:
     def lapse(self) -> None:
         """Forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void."""
         self._has_lease, self._grants, self._version, self.partition_count = False, {}, 0, 0
-        self._last_ignored, self._upgraded = self._last_request, False
+        self._last_ignored = self._last_request

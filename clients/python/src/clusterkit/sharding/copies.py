@@ -152,14 +152,11 @@ class Copies:
 
     def _drop_if_others_have_it(self, partition: int) -> None:
         """Drops a partition that this store does not own, unless its data may still be needed."""
-        known, shard = self._shards.map, self._shards.shards[partition]
+        shard = self._shards.shards[partition]
         mark = self._marks.known.get(partition)
         # A partition without a primary may be waiting for this store's data (rule DropOnlyWhenOthersServe).
         is_served_by_others = bool(self._shards.ownership(partition).primary)
-        # Below feature level 2 the cluster ignores marks. If its ID has changed since the mark, as after a
-        # restore, it has chosen the owners without knowing this data. The main rule forbids a drop then.
-        is_forgotten = not known.tracks_stores and mark is not None and mark.cluster != known.cluster
-        if not shard.may_have_data or not is_served_by_others or is_forgotten:
+        if not shard.may_have_data or not is_served_by_others:
             return
         shard.may_have_data = False
         # A copy that is still reading from this store must not count (rule SourceWholeThroughoutCopy).

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import json
 import threading
-import uuid
 from collections.abc import Callable, Mapping
 
 from clusterkit.access import Access
 from clusterkit.addresses import checked_address
 from clusterkit.calls import Calls
 from clusterkit.cluster_map import Node, node_of
-from clusterkit.errors import ClusterKitError, Outcome
+from clusterkit.errors import ClusterKitError
 from clusterkit.followed_map import Position, keep_up, read_map
 from clusterkit.identity import ANY, Identity
 from clusterkit.messages import JSON, Answer, NoAnswer, Request
@@ -19,7 +18,7 @@ from clusterkit.nodes import Nodes
 from clusterkit.plans import Call, Pause, Plan
 from clusterkit.retrying import Refused
 from clusterkit.sharding.ownership import NO_MAP, OwnershipMap, ownership_of
-from clusterkit.sharding.reports import Report, Start, store_path
+from clusterkit.sharding.reports import Report, store_path
 
 _HEARTBEAT_TIMEOUT = 1.0  # seconds
 _POLL_PAUSE = 0.025  # In a rebalance, one poll gets all changes of this many seconds.
@@ -41,7 +40,6 @@ class Home:
         self._watcher: threading.Thread | None = None
         self._refreshing = threading.Lock()  # It makes the rules get the maps in their order.
         self._map, self._position = NO_MAP, Position()
-        self._start = str(uuid.uuid4())  # names a start below feature level 2
 
     def follow(self, follow: Callable[[OwnershipMap], object]) -> None:
         """Once, before the calls below. `follow` gets every map that is newer than the last one."""
@@ -57,16 +55,14 @@ class Home:
 
     def report(self, report: Report) -> None:
         target, body = report.post(self.node)
-        if isinstance(report, Start) and body is None:
-            return self._start_untracked(target)
         compact = json.dumps(body, separators=(",", ":")).encode()
-        self._refresh(self._post(target, compact, JSON).index)
+        self._refresh(self._calls.run(self._node.change("POST", target, compact, JSON)).index)
 
     def refresh(self) -> None:
         self._refresh(0)
 
     def heartbeat(self, run: int) -> bytes | None:
-        """Its answer is another one when the map has changed. None: the node is away, or too old for it."""
+        """Its answer is another one when the map has changed. None: the node is away."""
         body = json.dumps({"run": f"{run:x}"}).encode()
         request = Request("POST", f"{store_path(self.node)}/heartbeat", body, JSON)
         try:
@@ -81,9 +77,7 @@ class Home:
         """Unlike the store, the node knows of partitions that are about to arrive."""
         try:
             self._calls.run(self._node.ask(0, Request("GET", "/readyz?store=true"), _HEARTBEAT_TIMEOUT))
-        except Refused as refusal:
-            return refusal.error.code == "invalid"  # A node before version 0.7 refuses the parameter.
-        except (NoAnswer, ClusterKitError):
+        except (NoAnswer, Refused, ClusterKitError):
             return False
         return True
 
@@ -103,44 +97,27 @@ class Home:
     def _read(self, target: str) -> Answer:
         return self._calls.run(self._node.read(target))
 
-    def _post(self, target: str, body: bytes | None, headers: Mapping[str, str]) -> Answer:
-        return self._calls.run(self._node.change("POST", target, body, headers))
-
     def _take_in_plan(self, since: Position, response: Answer, _: float) -> Plan[bool]:
         yield Call(lambda: self._take_polled(since, response))
         yield Pause(_POLL_PAUSE)
         return True
 
     def _take_polled(self, since: Position, response: Answer) -> None:
-        """A poll waits without the lock, so another request may have updated the map meanwhile."""
+        """A poll waits without the lock, and the next one gets the rest if the map has changed meanwhile."""
         with self._refreshing:
             if self._position == since:
-                return self._take(response)
-        if not self._position.cursor:  # With a cursor, the next poll gets the rest.
-            self._refresh(0)
-
-    def _start_untracked(self, target: str) -> None:
-        """A start that is reported a second time, maybe late, would restart all copies."""
-        try:
-            self._refresh(self._post(target, None, {"Idempotency-Key": self._start}).index)
-        except ClusterKitError as error:
-            if error.outcome == Outcome.NOT_APPLIED:
-                self._start = str(uuid.uuid4())  # the refusal would be repeated with the key
-            raise
-        self._start = str(uuid.uuid4())
+                self._take(response)
 
     def _refresh(self, at_least: int) -> None:
         with self._refreshing:
             self._take(self._calls.run(read_map(self._node, self._position, at_least)))
 
     def _take(self, response: Answer) -> None:
-        if response.status == 304:
-            return
         body = response.json()
-        if body.get("cursor") == self._position.cursor:
+        if body["cursor"] == self._position.cursor:
             return
         self._map = ownership_of(body, response.number("x-clusterkit-epoch"), response.index, self._map)
         if "nodes" in body["cluster"]:
             self.nodes = {record["id"]: node_of(record) for record in body["cluster"]["nodes"]}
-        self._position = Position(body.get("cursor", ""), response.headers.get("etag", ""))
+        self._position = Position(body["cursor"])
         self._follow(self._map)

@@ -52,8 +52,6 @@ class InSyncWatch:
 
     def tick(self, waits: Mapping[str, int]) -> None:
         """`waits`: for each owner that holds a write up, the longest that one has waited for it."""
-        if not self._shards.map.tracks_stores:
-            return
         for node, owner in self._owners.items():
             owner.idle_ticks = 0 if node in waits else owner.idle_ticks + 1
             if owner.idle_ticks >= TIMEOUT_TICKS:

@@ -53,7 +53,6 @@ class OwnershipMap:
     partitions: SharedArray[PartitionOwnership]
     cluster: int = 0
     index: int = 0  # of the state
-    tracks_stores: bool = False  # the cluster has feature level 2
     stores: Mapping[str, StoreStatus] = field(default_factory=dict)
 
     def is_newer_than(self, other: OwnershipMap) -> bool:
@@ -69,12 +68,11 @@ NO_MAP = OwnershipMap(0, SharedArray())
 
 def ownership_of(answer: Mapping[str, Any], epoch: int, index: int, known: OwnershipMap) -> OwnershipMap:
     """Applies a response to the known map. The stores are listed only together with the nodes."""
-    tracks_stores, stores = known.tracks_stores, known.stores
+    stores = known.stores
     if "nodes" in answer["cluster"]:
-        tracks_stores = "stores" in answer
         stores = {store["node"]: _parse_status(store) for store in answer.get("stores", ())}
     partitions = partitions_after(answer, known.partitions, _partition)
-    return OwnershipMap(epoch, partitions, int(answer["cluster"]["id"], 16), index, tracks_stores, stores)
+    return OwnershipMap(epoch, partitions, int(answer["cluster"]["id"], 16), index, stores)
 
 
 def _parse_status(record: Mapping[str, Any]) -> StoreStatus:

@@ -34,11 +34,6 @@ class Claim(Enum):
 Started = Callable[[str | None], None]
 
 
-def _same_cluster(one: int, other: int) -> bool:
-    """Of whatever generation."""
-    return one >> 32 == other >> 32
-
-
 class Registration:
     def __init__(
         self, shards: Shards, marks: Marks, data: WatchedData, ports: StorePorts, begin: Callable[[], None]
@@ -93,7 +88,7 @@ class Registration:
 
     def is_forgotten_in(self, ownership: OwnershipMap) -> bool:
         """The cluster of this map does not know the store's start."""
-        is_known = not ownership.tracks_stores or ownership.store_of(self._shards.node).is_known
+        is_known = ownership.store_of(self._shards.node).is_known
         return self._serves_in is not None and (ownership.cluster != self._serves_in or not is_known)
 
     def start_over(self) -> None:
@@ -102,8 +97,7 @@ class Registration:
 
     def offer(self) -> None:
         """The store has data that a partition without a whole owner may need."""
-        if self._shards.map.tracks_stores:
-            self._attempt()
+        self._attempt()
 
     def on_map(self) -> None:
         known = self._shards.map
@@ -111,10 +105,10 @@ class Registration:
             self._backoff.failed()
         self._has_failed = self._own.has_failed
         if self._refused_in is not None:
-            if self._refused_in != known.cluster or (known.tracks_stores and not self._is_refused()):
+            if self._refused_in != known.cluster or not self._is_refused():
                 self._attempt()
-        elif self._serves_in is not None and known.tracks_stores and not self._own.run:
-            self._attempt()  # it started below feature level 2
+        elif self._serves_in is not None and not self._own.run:
+            self._attempt()  # The cluster forgets the runs when the handoff mode changes.
 
     def tick(self) -> None:
         if self._serves_in is not None or self._attempts or self._refused_in is not None:
@@ -133,7 +127,7 @@ class Registration:
 
     def report_failure(self, problem: str) -> None:
         """Others are to go on without this store for a while."""
-        if self._shards.map.tracks_stores and (self._reporting is None or self._reporting.done()):
+        if self._reporting is None or self._reporting.done():
             line = "".join(c if c.isprintable() else "?" for c in problem[:_MAX_PROBLEM_LENGTH])
             self._reporting = asyncio.create_task(self._ports.report(Failure(self._shards.run, line)))
 
@@ -154,8 +148,8 @@ class Registration:
         while not (await self._ports.refresh() and await self._is_decided()):
             await asyncio.sleep(RETRY)
         self._attempts = self._sent = None
-        if refusal := self._refusal():
-            self._refused_in = self._shards.map.cluster
+        if self._is_refused():
+            self._refused_in, refusal = self._shards.map.cluster, self._own.problem
             _log.error("the store is refused: %s", refusal)
             if self._started:
                 self._started(refusal)
@@ -174,13 +168,13 @@ class Registration:
         """An attempt whose answer was lost must not count twice, or all copies would restart."""
         if self._sent is None or self._own.run != self._shards.run or not self._has_outcome():
             start = self._describe()
-            if start is None or self._untracked_refusal():
-                return start is not None
+            if start is None:
+                return False
             self._sent = (self._shards.map.cluster, self._own.start)
             if not await self._ports.report(start):
                 return False
         sent, self._sent = self._sent, None
-        is_known = not self._shards.map.tracks_stores or self._own.is_known or self._is_refused()
+        is_known = self._own.is_known or self._is_refused()
         return sent is not None and sent[0] == self._shards.map.cluster and is_known
 
     def _has_outcome(self) -> bool:
@@ -197,21 +191,5 @@ class Registration:
         except Exception:
             return None
         known, complete = self._shards.map, self._claim == Claim.COMPLETE
-        if not known.tracks_stores:
-            return Start(complete)
         marks = list(self._marks.known.values())
         return Start(complete, self._shards.run, known.cluster, self._own.start, marks)
-
-    def _refusal(self) -> str | None:
-        return self._own.problem if self._is_refused() else self._untracked_refusal()
-
-    def _untracked_refusal(self) -> str | None:
-        """Below feature level 2 the cluster does not look at marks."""
-        for mark in () if self._shards.map.tracks_stores else self._marks.known.values():
-            if mark.has_data and not _same_cluster(mark.cluster, self._shards.map.cluster):
-                return (
-                    f"the store has the data of another cluster ({mark.cluster:016x}): if this cluster is to "
-                    "continue with that data, upgrade it, start the store again and run 'clusterkit adopt'; "
-                    "otherwise move the store's data aside"
-                )
-        return None

@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any
 from urllib.parse import quote
 
-Post = tuple[str, dict[str, Any] | None]  # the target, and the body
+Post = tuple[str, dict[str, Any]]  # the target, and the body
 
 
 class Holding(StrEnum):
@@ -44,15 +44,13 @@ def store_path(node: str) -> str:
 @dataclass(frozen=True)
 class Start:
     complete: bool
-    run: int = 0  # 0, and none of the rest: below feature level 2
-    cluster: int = 0
-    after: int = 0  # the start that the cluster knows, so that a late one does not count
-    marks: Sequence[Mark] = ()
+    run: int
+    cluster: int
+    after: int  # the start that the cluster knows, so that a late one does not count
+    marks: Sequence[Mark]
 
     def post(self, node: str) -> Post:
         target = f"{store_path(node)}?complete={str(self.complete).lower()}"
-        if not self.run:
-            return target, None
         places: dict[str, int] = {}
         marks = [
             {
@@ -82,7 +80,7 @@ class Copied:
 
 @dataclass(frozen=True)
 class CopiedBatch:
-    """The cluster skips the copies that it does not wait for. Below feature level 3, it refuses batches."""
+    """The cluster skips the copies that it does not wait for."""
 
     copies: Sequence[Copied]
 
@@ -95,7 +93,7 @@ class CopiedBatch:
 class Failure:
     run: int
     problem: str
-    closing: bool = False  # The store stays in sync for now. Below feature level 7, the cluster refuses that.
+    closing: bool = False  # The store stays in sync for now.
 
     def post(self, node: str) -> Post:
         body: dict[str, Any] = {"run": f"{self.run:x}", "problem": self.problem}

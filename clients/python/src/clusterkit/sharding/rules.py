@@ -47,7 +47,7 @@ class StoreRules:
     def is_in_sync(self) -> bool:
         """The store serves, and is in sync for every partition that it owns."""
         known, node = self._shards.map, self._shards.node
-        if not self._shards.started or (known.tracks_stores and not self._registration.is_running):
+        if not self._shards.started or not self._registration.is_running:
             return False
         return all(node in now.whole for now in known.partitions if node in now.owners)
 
@@ -56,7 +56,7 @@ class StoreRules:
         shards, loop = self._shards, asyncio.get_running_loop()
         self._registration.stop()
         report_deadline = loop.time() + TIMEOUT_TICKS * TICK  # Failure detection would not have taken longer.
-        while shards.started and shards.map.tracks_stores:
+        while shards.started:
             if self._registration.is_running:
                 if loop.time() >= report_deadline:
                     break
@@ -70,7 +70,7 @@ class StoreRules:
     async def close(self) -> bool:
         """Hands the primaries over, but stays in sync. Returns whether the cluster has accepted that."""
         shards = self._shards
-        if not (shards.started and shards.map.tracks_stores and await self._registration.close()):
+        if not (shards.started and await self._registration.close()):
             return False
         while not self._writes.is_idle or any(map(self._is_last_source, shards.map.partitions)):
             await asyncio.sleep(_STOP_POLL)

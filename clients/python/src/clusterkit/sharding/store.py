@@ -128,11 +128,11 @@ class ShardedStore:
         )
         self._rules = StoreRules(self._home.node, random.getrandbits(63) + 1, application, self._ports)
         self._loop = StoreLoop()
-        self.__lifecycle = Lifecycle(self._loop, self._home, self._ports, self._rules, history)
+        self._lifecycle = Lifecycle(self._loop, self._home, self._ports, self._rules, history)
         try:
             self._home.follow(lambda ownership: self._loop.post(lambda: self._rules.follow(ownership)))
         except ClusterKitError:
-            self.__lifecycle.close()
+            self._lifecycle.close()
             raise
 
     def start(self, *, complete: bool | None = None, timeout: float = 30.0) -> None:
@@ -151,7 +151,7 @@ class ShardedStore:
                 to another cluster, and `invalid` if the history file cannot be used.
             TypeError: `complete` is None, and the store has no history file.
         """
-        self.__lifecycle.start(complete, timeout)
+        self._lifecycle.start(complete, timeout)
 
     def wait_in_sync(self, timeout: float) -> bool:
         """Waits until this store has started and has copied all its partitions.
@@ -159,7 +159,7 @@ class ShardedStore:
         Returns True once it is in sync, or False after `timeout` seconds. In a rolling restart, wait for True
         before you stop the next store. Raises Closed if the store is closed.
         """
-        return self.__lifecycle.wait_in_sync(timeout)
+        return self._lifecycle.wait_in_sync(timeout)
 
     def stop(self, timeout: float = 30.0) -> bool:
         """Hands this store's partitions over to their other owners, so that writes continue without a pause.
@@ -171,7 +171,7 @@ class ShardedStore:
         store is not started, if the cluster does not respond within 3 seconds, or after `timeout` seconds.
         Raises Closed if the store is closed.
         """
-        return self.__lifecycle.stop(timeout)
+        return self._lifecycle.stop(timeout)
 
     def primary_of(self, key: str) -> Node | None:
         """Returns the node whose store serves `key`, or None while the partition has no primary.
@@ -266,7 +266,7 @@ class ShardedStore:
         file first hands its primaries over, for up to one second. Unlike `stop`, it stays in sync until a
         write needs it or 3 seconds have passed. The call raises nothing, and may be repeated.
         """
-        self.__lifecycle.close()
+        self._lifecycle.close()
 
     def _result(
         self, ask: Callable[[float], Coroutine[Any, Any, Result]], unfinished: Outcome = Outcome.UNKNOWN
