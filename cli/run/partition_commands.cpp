@@ -152,8 +152,7 @@ void PartitionCommands::ended(Partition& partition, const std::string& how, bool
   const MonotonicTime now = bootNow();
   const bool steady = now >= partition.startsAt + kMinSteadyRun;
   partition.failedStarts = failed ? partition.failedStarts + 1 : 0;
-  if (partition.failedStarts >= kMaxFailedStarts && partition.grant.lease->isReturnable())
-    return partition.grant.fail("the command " + how);
+  if (partition.failedStarts >= kMaxFailedStarts) return partition.grant.fail("the command " + how);
   partition.pause = doubledPause(steady ? Duration() : partition.pause, kFirstRestartPause, kMaxRestartPause);
   partition.startsAt = now + partition.pause;
   sayWithoutBlocking("the command of " + inQuotes(partition.grant.partition) + " " + how +

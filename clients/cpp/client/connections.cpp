@@ -170,7 +170,6 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
     if (node == 0)
       if (auto id = senderOf(response)) pool.localNode = *std::move(id);
     Target& target = pool.targets[node];
-    target.reportsStalls = response.headers.find(http::kClusterHeader) != nullptr;
     if (target.address == address) target.idle.push_back({std::move(client), Clock::now()});
     return response;
   } catch (const http::ClientError& error) {
@@ -199,12 +198,6 @@ std::string Connections::localNode() const {
 void Connections::moveOn() {
   const std::lock_guard lock(pool_->mutex);
   pool_->rotation.moveOn(pool_->rotation.choose(Clock::now()));
-}
-
-void Connections::afterQuietPoll() {
-  const std::lock_guard lock(pool_->mutex);
-  const std::size_t node = pool_->rotation.choose(Clock::now());
-  if (!pool_->targets[node].reportsStalls) pool_->rotation.moveOn(node);
 }
 
 void Connections::abort() {

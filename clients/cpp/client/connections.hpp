@@ -50,9 +50,6 @@ class Connections {
   std::string localNode() const;
   // Switches to the next node although the current one responds.
   void moveOn();
-  // Call this after a long poll without news. It moves on only from an older node, which would not say that
-  // it is cut off from its cluster.
-  void afterQuietPoll();
   // Sleeps for `time`, or until abort().
   void pause(Duration time) const;
 
@@ -73,7 +70,6 @@ class Connections {
     std::vector<Idle> idle = {};
     // This is the last ClusterMemory::silentAt() that the rotation knows of.
     std::optional<MonotonicTime> silentAt = {};
-    bool reportsStalls = false;
   };
   struct Pool {
     explicit Pool(std::size_t nodes) : rotation(nodes) {}

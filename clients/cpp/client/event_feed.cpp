@@ -39,10 +39,9 @@ EventFeed::EventFeed(const std::vector<std::string>& addresses, const std::vecto
                      Access access)
     : connections_(addresses, std::move(access)), target_(eventsTarget(types)) {}
 
-LogIndex EventFeed::beginNow(MonotonicTime until) {
+void EventFeed::beginNow(MonotonicTime until) {
   const http::ClientAnswer response = ask(connections_, {.target = target_}, until);
   last_ = read([&] { return parsePage(response, {}).last; });
-  return indexOf(response);
 }
 
 std::vector<NodeEvent> EventFeed::next(MonotonicTime until) {
@@ -50,7 +49,6 @@ std::vector<NodeEvent> EventFeed::next(MonotonicTime until) {
       longPoll(connections_, target_ + "&since=" + std::to_string(last_.value), until, {410});
   EventPage page = read([&] { return parsePage(response, last_); });
   last_ = page.last;
-  if (page.events.empty()) connections_.afterQuietPoll();
   return std::move(page.events);
 }
 

@@ -31,9 +31,8 @@ class EventFeed {
   EventFeed(const std::vector<std::string>& addresses, const std::vector<std::string>& types, Access access);
 
   void beginAfter(EventSeq seq) { last_ = seq; }
-  // Positions the feed after the newest event, and returns the responding node's applied index. Throws
-  // ClientError.
-  LogIndex beginNow(MonotonicTime until);
+  // Positions the feed after the newest event. Throws ClientError.
+  void beginNow(MonotonicTime until);
 
   // Returns the next events. The result is empty if none has come within kTurn or by `until`. Throws
   // ClientError if no node has responded by then.

@@ -18,13 +18,12 @@ class MapAge {
   explicit MapAge(Duration limit) : limit_(limit) {}
 
   // Records a response after it has been applied to the map. The age counts from `sentAt`, the start of the
-  // request, because the response may have been delayed. An older node reports no age, so only its silence
-  // counts. Returns false if the node lags so much that another one should be tried.
+  // request, because the response may have been delayed. Returns false if the node lags so much that
+  // another one should be tried.
   bool confirm(MonotonicTime sentAt, const http::ClientAnswer& response) {
     if (!isLimited()) return true;
     const auto limitMs = static_cast<std::uint64_t>(limit_ / std::chrono::milliseconds(1));
-    const bool hasAge = response.headers.find(http::kAgeHeader) != nullptr;
-    const std::uint64_t ageMs = hasAge ? response.number(http::kAgeHeader).value_or(limitMs) : 0;
+    const std::uint64_t ageMs = response.number(http::kAgeHeader).value_or(limitMs);
     if (ageMs >= limitMs) return false;
     const Duration age = std::chrono::milliseconds(static_cast<std::int64_t>(ageMs));
     staleAt_ = std::max(staleAt_.load(), sentAt - age + limit_);

@@ -1,5 +1,6 @@
 #include "clients/cpp/client/map_follower.hpp"
 
+#include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "os/alarm.hpp"
 
@@ -22,13 +23,9 @@ const Partition& LeasedMap::checked(const Partition& partition) const {
                                      ", but no quorum confirms that it still is");
 }
 
-// The feed has the events that change the map, but not those of keys, which may change all the time.
 MapFollower::MapFollower(const std::vector<std::string>& addresses, Access access,
                          const ClientOptions& options)
-    : feed_(addresses,
-            {"node_join", "node_rejoin", "node_leave", "partition_change", "partition_released",
-             "partition_ready", "service_change"},
-            std::move(access)),
+    : nodes_(addresses, std::move(access)),
       allowsStalePrimary_(options.allowStalePrimary),
       age_(options.maxAge),
       problem_("unreachable", "no node has responded yet") {
@@ -39,7 +36,7 @@ MapFollower::~MapFollower() {
   if (notifier_) notifier_->stop();
   {
     const std::lock_guard lock(mutex_);
-    feed_.connections().abort();
+    nodes_.abort();
   }
   changed_.notify_all();
   if (thread_.joinable()) thread_.join();
@@ -69,27 +66,25 @@ std::shared_ptr<const LeasedMap> MapFollower::mapThat(const Wanted& wanted, Dura
 }
 
 void MapFollower::follow() {
-  for (Duration limit = kTry; !feed_.connections().aborted();) {
+  for (Duration limit = kTry; !nodes_.aborted();) {
     try {
-      if (!pollChanges(limit)) pollWholeMap(limit);
+      poll(limit);
       limit = kTry;
     } catch (const ClientError& error) {
       limit = kRetry;
       std::unique_lock lock(mutex_);
       problem_ = error;
-      changed_.wait_for(lock, kPause, [this] { return feed_.connections().aborted(); });
+      changed_.wait_for(lock, kPause, [this] { return nodes_.aborted(); });
     }
   }
 }
 
-// Returns false if the node lacks the route.
-bool MapFollower::pollChanges(Duration limit) {
-  Connections& nodes = feed_.connections();
-  const std::string before = position_.cursor, target = position_.changesTarget();
-  const bool waits = map_ && !before.empty();
+void MapFollower::poll(Duration limit) {
+  const std::string target = mapChangesTarget(cursor_);
+  const bool waits = map_ != nullptr;
   MonotonicTime sentAt;
   const MonotonicTime until = endOf(waits ? EventFeed::kTurn + limit : limit);
-  const auto poll = [&] {
+  const auto build = [&] {
     sentAt = bootNow();
     NodeRequest request{.target = target};
     if (!waits) return request;
@@ -99,33 +94,16 @@ bool MapFollower::pollChanges(Duration limit) {
     request.silence = wait + latest_->lease.grace(age_.grace(request.silence, sentAt), sentAt);
     return request;
   };
-  const http::ClientAnswer response = buildAndAsk(nodes, poll, waits ? until + kTry : until, {404});
-  if (response.status == 404) return false;
-  if (!take(response, sentAt))
-    tryAnotherNode();
-  else if (waits && position_.cursor == before)
-    nodes.afterQuietPoll();
-  return true;
-}
-
-// The feed is positioned first, so that no change is missed. The wait is limited, because some changes
-// have no event, such as the start of a drain.
-void MapFollower::pollWholeMap(Duration limit) {
-  const LogIndex least = feed_.beginNow(endOf(limit));
-  const MonotonicTime sentAt = bootNow();
-  const http::ClientAnswer response = ask(
-      feed_.connections(), {.target = "/cluster", .headers = position_.conditions()}, endOf(limit), {304});
-  if ((response.status == 304 ? age_.confirm(sentAt, response) : take(response, sentAt)) &&
-      indexOf(response) >= least)
-    feed_.next(endOf(age_.wait(EventFeed::kTurn)));
-  else
-    tryAnotherNode();
+  const http::ClientAnswer response = buildAndAsk(nodes_, build, waits ? until + kTry : until);
+  if (take(response, sentAt)) return;
+  nodes_.moveOn();
+  nodes_.pause(kPauseAfterLag);
 }
 
 // Returns false if the response is older than the known map, or too old for the maximum age or the lease.
 bool MapFollower::take(const http::ClientAnswer& response, MonotonicTime sentAt) {
   const auto askFor = [this](const std::string& target) {
-    return ask(feed_.connections(), {.target = target}, endOf(kTry));
+    return ask(nodes_, {.target = target}, endOf(kTry));
   };
   // This reference also keeps the old map from being freed under the mutex.
   const auto known = latest_ ? latest_ : std::make_shared<const LeasedMap>();
@@ -133,14 +111,14 @@ bool MapFollower::take(const http::ClientAnswer& response, MonotonicTime sentAt)
       [&] { return parseMapUpdate(response, JsonBody(response.body), known->partitions.size(), askFor); });
   LeasedMap next{read([&] { return known->with(update); }), known->lease};
   if (latest_ && !isNewer(next, *known)) return false;
-  next.lease.setLocalNode(feed_.connections().localNode());
+  next.lease.setLocalNode(nodes_.localNode());
   const bool isRenewed = allowsStalePrimary_ || next.lease.renew(sentAt, response, next);
   const bool isFirst = !latest_;
   latest_ = std::make_shared<const LeasedMap>(std::move(next));
-  position_ = update.position;
+  cursor_ = update.cursor;
   // The request has made an idle node renew its lease, so the callers wait for one more response.
   if (isFirst && latest_->lease.isShort(bootNow())) {
-    feed_.connections().pause(PrimaryLease::kMinWait);
+    nodes_.pause(PrimaryLease::kMinWait);
     return true;
   }
   const std::lock_guard lock(mutex_);
@@ -149,11 +127,6 @@ bool MapFollower::take(const http::ClientAnswer& response, MonotonicTime sentAt)
   if (notifier_) notifier_->start();
   changed_.notify_all();
   return isRecent && isRenewed;
-}
-
-void MapFollower::tryAnotherNode() {
-  feed_.connections().moveOn();
-  feed_.connections().pause(kPauseAfterLag);
 }
 
 }  // namespace clusterkit

@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "clients/cpp/client/event_feed.hpp"
+#include "clients/cpp/client/connections.hpp"
 #include "clients/cpp/client/map_age.hpp"
 #include "clients/cpp/client/primary_lease.hpp"
 #include "clients/cpp/client/stale_notifier.hpp"
@@ -27,8 +27,8 @@ struct LeasedMap : Topology {
   const Partition& checked(const Partition& partition) const;
 };
 
-// MapFollower keeps the map current by long polls for its changes. At an older node, it reads the whole map
-// after each event. Its thread starts on first use. Any thread may use it.
+// MapFollower keeps the map current by long polls for its changes. Its thread starts on first use.
+// Any thread may use it.
 class MapFollower {
  public:
   // It uses allowStalePrimary, maxAge and onStale of `options`. onStale is called as by a StaleNotifier, from
@@ -49,16 +49,14 @@ class MapFollower {
 
  private:
   void follow();
-  bool pollChanges(Duration limit);
-  void pollWholeMap(Duration limit);
+  void poll(Duration limit);
   bool take(const http::ClientAnswer& response, MonotonicTime sentAt);
-  void tryAnotherNode();
 
-  // Only the thread uses feed_, latest_ and position_. The destructor aborts the feed.
-  EventFeed feed_;
-  // This is the same as map_, except while the first read is repeated. position_ belongs to it.
+  // Only the thread uses nodes_, latest_ and cursor_. The destructor aborts the connections.
+  Connections nodes_;
+  // This is the same as map_, except while the first read is repeated. cursor_ belongs to it.
   std::shared_ptr<const LeasedMap> latest_;
-  MapPosition position_;
+  std::string cursor_;
   const bool allowsStalePrimary_;
   MapAge age_;
   std::optional<StaleNotifier> notifier_;

@@ -53,20 +53,13 @@ std::shared_ptr<const NodesById> parseNodesById(const JsonBody& cluster, const A
 
 }  // namespace
 
-std::vector<http::Header> MapPosition::conditions() const {
-  std::vector<http::Header> headers;
-  if (!etag.empty()) headers.push_back({"If-None-Match", etag});
-  return headers;
-}
-
 MapUpdate parseMapUpdate(const http::ClientAnswer& response, const JsonBody& body, std::size_t knownCount,
                          const AskNode& ask) {
   const JsonBody cluster = body.requiredObject("cluster");
   MapUpdate update;
   update.cluster = parseClusterId(cluster.requiredText("id"));
   update.index = LogIndex(response.number(http::kIndexHeader).value_or(0));
-  update.position.cursor = body.text("cursor").value_or("");
-  if (const std::string* etag = response.headers.find("ETag")) update.position.etag = *etag;
+  update.cursor = body.requiredText("cursor");
   update.full = body.flag("full").value_or(true);
   if (update.full || cluster.has("nodes")) update.nodes = parseNodesById(cluster, ask);
   const JsonBody partitions = cluster.requiredObject("partition_map").requiredObject("partitions");

@@ -1,4 +1,4 @@
-// The nodes and the owners of partitions, parsed from responses to GET /v1/map and GET /cluster.
+// The nodes and the owners of partitions, parsed from responses to GET /v1/map.
 #pragma once
 
 #include <clusterkit/answers.hpp>
@@ -18,21 +18,16 @@ namespace clusterkit {
 
 using NodesById = std::map<std::string, ClusterNode>;
 
-// MapPosition tells a node which map the client has. A map from GET /v1/map has a cursor. Older nodes lack
-// that route, and their maps have an ETag.
-struct MapPosition {
-  std::string cursor, etag;
-
-  std::string changesTarget() const { return cursor.empty() ? "/v1/map" : "/v1/map?since=" + cursor; }
-  // Returns the headers for a conditional GET /cluster.
-  std::vector<http::Header> conditions() const;
-};
+// Returns the target that gets the changes since `cursor`, or the whole map if `cursor` is empty.
+inline std::string mapChangesTarget(const std::string& cursor) {
+  return cursor.empty() ? "/v1/map" : "/v1/map?since=" + cursor;
+}
 
 // MapUpdate is one response, with either the whole map or its changes.
 struct MapUpdate {
   ClusterId cluster;
   LogIndex index;
-  MapPosition position;
+  std::string cursor;
   bool full = true;
   // This is null if the nodes have not changed.
   std::shared_ptr<const NodesById> nodes;

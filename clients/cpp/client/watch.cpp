@@ -48,9 +48,7 @@ void WatchedChange::applyTo(std::map<std::string, std::string>& values) const {
 struct Watch::Parts {
   Parts(const std::vector<std::string>& addresses, const std::string& query, const ClientOptions& client,
         const std::string& from)
-      : connections(addresses, accessOf(client, addresses)),
-        target("/v1/watch?" + query),
-        synced(!from.empty()) {
+      : connections(addresses, accessOf(client, addresses)), target("/v1/watch?" + query) {
     const std::string start = from.empty() ? "" : "&cursor=" + http::percentEncode(from);
     take(
         ask(connections, {.target = target + start + "&wait=0s", .headers = headers}, endOf(client.timeout)));
@@ -65,23 +63,16 @@ struct Watch::Parts {
     });
     const ForkGuard whole;
     cursor = std::move(next);
-    for (const WatchedChange& change : changes)
-      synced =
-          change.kind == WatchedChange::Kind::Synced || (synced && change.kind != WatchedChange::Kind::Reset);
-    // An older node marks no change, but its responses also end with a whole transaction.
-    if (synced && !changes.empty()) changes.back().cursor = cursor;
     std::move(changes.begin(), changes.end(), std::back_inserter(unread));
   }
 
   void poll(MonotonicTime until) {
     take(longPoll(connections, target + "&cursor=" + http::percentEncode(cursor), until, {}, headers));
-    if (unread.empty()) connections.afterQuietPoll();
   }
 
   Connections connections;
   const std::string target;
   const std::vector<http::Header> headers = {{http::kCursorsHeader, "true"}};
-  bool synced;
   std::string cursor;  // The cursor points past the changes in `unread`.
   std::deque<WatchedChange> unread;
 };

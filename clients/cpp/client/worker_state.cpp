@@ -5,7 +5,6 @@
 namespace clusterkit {
 namespace {
 
-constexpr Duration kLocalRetryPause = std::chrono::seconds(1);
 constexpr Duration kMaxStopTime = std::chrono::minutes(1);  // This is a group's default release_timeout.
 constexpr std::size_t kMaxFailuresPerRequest = 256;
 
@@ -24,31 +23,25 @@ bool WorkerState::isReleased(const Grant& grant) const {
 
 bool WorkerState::reports(const Failure& failure) const {
   const auto grant = grants_.find(failure.partition);
-  return upgraded_ && grant != grants_.end() && grant->second.epoch == failure.epoch &&
-         !grant->second.release;
+  return grant != grants_.end() && grant->second.epoch == failure.epoch && !grant->second.release;
 }
 
-void WorkerState::fail(const std::string& partition, std::uint64_t epoch, const std::string& reason,
-                       MonotonicTime now) {
-  failures_.try_emplace(partition, Failure{partition, epoch, reason, now});
+void WorkerState::fail(const std::string& partition, std::uint64_t epoch, const std::string& reason) {
+  failures_.try_emplace(partition, Failure{partition, epoch, reason});
 }
 
-// A failure ends with its grant. A cluster below feature level 3 cannot take the grant back, so there the
-// failure also ends after a pause, and the work starts again on this worker.
-void WorkerState::forgetSettledFailures(MonotonicTime now) {
-  std::erase_if(failures_, [&](const auto& one) {
-    const Failure& failure = one.second;
+// A failure ends with its grant.
+void WorkerState::forgetSettledFailures() {
+  std::erase_if(failures_, [this](const auto& one) {
     const auto grant = grants_.find(one.first);
-    const bool grantHasEnded = grant == grants_.end() || grant->second.epoch != failure.epoch;
-    const bool retriesLocally = !upgraded_ && now >= failure.at + kLocalRetryPause;
-    return grantHasEnded || retriesLocally;
+    return grant == grants_.end() || grant->second.epoch != one.second.epoch;
   });
 }
 
 // Gives back the grants that cannot start because earlier work does not stop, so that their partitions do not
 // stay idle ("When work fails" in docs/develop/workers.md).
 void WorkerState::failBlockedGrants(MonotonicTime now) {
-  if (!upgraded_) return;
+  if (!hasLease_) return;
   for (auto& [partition, work] : work_) {
     const auto samePartition = grants_.find(partition);
     work.forfeited |= samePartition == grants_.end();
@@ -58,11 +51,11 @@ void WorkerState::failBlockedGrants(MonotonicTime now) {
     const bool hangs = work.stopping && now >= work.stoppingSince + timeToStop;
     if (!hangs) continue;
     const std::string reason = "the earlier work on " + partition + " has not stopped";
-    if (samePartition != grants_.end()) fail(partition, samePartition->second.epoch, reason, now);
+    if (samePartition != grants_.end()) fail(partition, samePartition->second.epoch, reason);
     // advance() starts nothing while work under another partition count remains.
     const bool blocksAllGrants = work.count != count_;
     if (blocksAllGrants)
-      for (const auto& [name, grant] : grants_) fail(name, grant.epoch, reason, now);
+      for (const auto& [name, grant] : grants_) fail(name, grant.epoch, reason);
   }
 }
 
@@ -71,7 +64,7 @@ bool WorkerState::usesOtherCount() const {
 }
 
 std::uint32_t WorkerState::countToConfirm() const {
-  return upgraded_ && followsCount_ && !countRefused_ && !leaving_ && !usesOtherCount() ? count_ : 0;
+  return followsCount_ && !countRefused_ && !leaving_ && !usesOtherCount() ? count_ : 0;
 }
 
 // Two waits can pass between one request and the response to the next. Half the lease is then left for asking
@@ -117,9 +110,8 @@ bool WorkerState::heard(const Request& request, const Response& response, Monoto
   if (response.version < version_) return false;  // rule Order
   version_ = response.version;
   lease_ = response.lease;
-  if (response.partitionCount != 0) count_ = response.partitionCount;
+  count_ = response.partitionCount;
   countRefused_ = false;
-  upgraded_ = response.featureLevel >= 3;
   // A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
   for (const Grant& grant : response.grants)
     if (const auto work = work_.find(grant.partition); work != work_.end() && now >= leaseEnd_)
@@ -138,7 +130,7 @@ void WorkerState::ended(const Request& request) {
 // The version is forgotten, because a cluster that was bootstrapped again has lower ones. Responses to
 // earlier requests must not pass the version check for that reason, so they are ignored.
 void WorkerState::lapse() {
-  hasLease_ = upgraded_ = false;
+  hasLease_ = false;
   grants_.clear();
   version_ = 0;
   count_ = 0;
@@ -154,16 +146,13 @@ bool WorkerState::mayWorkOn(const Grant& grant) const {
 // all work before the cluster can give the partitions to others.
 std::vector<WorkerState::Step> WorkerState::advance(MonotonicTime now) {
   if (now >= stopsAt()) lapse();
-  forgetSettledFailures(now);
+  forgetSettledFailures();
   failBlockedGrants(now);
   std::vector<Step> steps;
   for (auto& [partition, work] : work_) {
     const auto grant = grants_.find(partition);
     const bool hasSameGrant = grant != grants_.end() && grant->second.epoch == work.epoch;
-    const bool isAllowed = hasSameGrant && mayWorkOn(grant->second);
-    // Work that began at an older node, which sends no count, adopts the first count that is known.
-    if (isAllowed && work.count == 0) work.count = count_;
-    const bool continues = isAllowed && work.count == count_;
+    const bool continues = hasSameGrant && mayWorkOn(grant->second) && work.count == count_;
     if (continues || work.stopping) continue;
     work.stopping = true;
     work.stoppingSince = now;

@@ -24,7 +24,6 @@ class WorkerState {
     std::string partition;
     std::uint64_t epoch = 0;
     std::string reason;
-    MonotonicTime at;
     bool reported = false;  // A request has reported it.
   };
   struct Request {
@@ -45,10 +44,8 @@ class WorkerState {
     std::uint64_t version = 0;
     Duration lease{};
     std::vector<Grant> grants;
-    // This is 0 in a group of tasks, and at an older node.
+    // This is 0 in a group of tasks.
     std::uint32_t partitionCount = 0;
-    // Older nodes refuse failures and confirmations, so these are sent only from level 3 on.
-    std::uint64_t featureLevel = 0;
   };
   struct Step {
     enum class Kind : std::uint8_t { Start, Stop };
@@ -80,12 +77,10 @@ class WorkerState {
   std::vector<Step> advance(MonotonicTime now);
   void stopped(const std::string& partition) { work_.erase(partition); }
   // Makes advance() stop the work on a grant, and reports the failure until the cluster orders the release.
-  // Below feature level 3, the work starts again after a second.
-  void fail(const std::string& partition, std::uint64_t epoch, const std::string& reason, MonotonicTime now);
+  void fail(const std::string& partition, std::uint64_t epoch, const std::string& reason);
   // Makes advance() stop all work, and start no more.
   void leave() { leaving_ = true; }
 
-  bool reportsFailures() const { return upgraded_; }
   bool followsCount() const { return followsCount_; }
   // Work that starts now uses this count.
   std::uint32_t partitionCount() const { return count_; }
@@ -111,7 +106,7 @@ class WorkerState {
   std::uint32_t countToConfirm() const;
   bool reports(const Failure& failure) const;
   bool mayWorkOn(const Grant& grant) const;
-  void forgetSettledFailures(MonotonicTime now);
+  void forgetSettledFailures();
   void failBlockedGrants(MonotonicTime now);
   void lapse();
 
@@ -120,8 +115,6 @@ class WorkerState {
   // These are the group's partition count, and the one that the last request confirmed. 0 means none.
   std::uint32_t count_ = 0, reportedCount_ = 0;
   bool countRefused_ = false;
-  // The cluster has feature level 3 or higher, so it accepts failures and confirmations.
-  bool upgraded_ = false;
   // These are the grants of the last applied response.
   std::map<std::string, Grant> grants_;
   std::map<std::string, Work> work_;

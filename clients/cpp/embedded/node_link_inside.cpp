@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "clients/cpp/embedded/public_view.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "facade/application_health.hpp"
 #include "node/running_node.hpp"
 
@@ -41,7 +42,7 @@ class Relay final : public ClusterObserver {
 
  private:
   void publishMap(const ClusterState& state) {
-    if (state.topologyIndex <= publishedIndex_ || !onMap_) return;
+    if (state.topologyIndex <= publishedIndex_ || isMigrating(state) || !onMap_) return;
     publishedIndex_ = state.topologyIndex;
     map_ = ownershipOf(state, map_);
     onMap_(map_);
@@ -72,15 +73,10 @@ class LinkInside final : public NodeLink {
   }
 
   void report(StoreReport report, Done onDone) override {
-    std::optional<Idempotency> idempotency;
-    if (std::string key = startKey_->of(report); !key.empty()) idempotency = {std::move(key), {}};
-    const auto key = idempotency ? startKey_ : nullptr;
     node_.cluster().proposer.propose(
         std::visit([](auto& command) { return CommandBody(std::move(command)); }, report),
-        {node_.loop().now() + kProposalLimit, std::move(idempotency)},
-        [relay = relay_, &node = node_, onDone = std::move(onDone),
-         key](const facade::Answer<Outcome>& response) {
-          if (response && key) key->decided();
+        {node_.loop().now() + kProposalLimit, std::nullopt},
+        [relay = relay_, &node = node_, onDone = std::move(onDone)](const facade::Answer<Outcome>& response) {
           relay->complete(onDone, node, response && response.value().applied(),
                           response ? response.value().message : response.failure().message);
         });
@@ -106,7 +102,6 @@ class LinkInside final : public NodeLink {
 
  private:
   RunningNode& node_;
-  const std::shared_ptr<StartKey> startKey_ = std::make_shared<StartKey>();
   std::shared_ptr<Relay> relay_;
 };
 

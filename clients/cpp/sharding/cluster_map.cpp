@@ -29,9 +29,7 @@ std::optional<ClusterNode> ClusterMap::nodeOf(MemberId member) const {
 }
 
 bool ClusterMapReader::refresh(http::HttpClient& client) {
-  http::ClientAnswer response = client.get(position_.changesTarget());
-  if (response.status == 404) response = client.get("/cluster", position_.conditions());
-  return response.status != 304 && apply(response, client);
+  return apply(client.get(mapChangesTarget(cursor_)), client);
 }
 
 bool ClusterMapReader::apply(const http::ClientAnswer& response, http::HttpClient& client) try {
@@ -40,7 +38,7 @@ bool ClusterMapReader::apply(const http::ClientAnswer& response, http::HttpClien
   const JsonBody body(response.body);
   const MapUpdate update = parseMapUpdate(response, body, map_.ownership.partitions.size(),
                                           [&](const std::string& target) { return client.get(target); });
-  if (!update.full && update.position.cursor == position_.cursor) return false;
+  if (!update.full && update.cursor == cursor_) return false;
   ClusterMap next = update.full ? ClusterMap() : map_;
   next.ownership.epoch = Epoch(response.number(http::kEpochHeader).value_or(0));
   next.ownership.cluster = update.cluster;
@@ -50,18 +48,17 @@ bool ClusterMapReader::apply(const http::ClientAnswer& response, http::HttpClien
   for (const auto& [number, json] : update.partitions) changes[number] = ownershipOf(json);
   next.ownership.partitions = next.ownership.partitions.with(std::move(changes));
   map_ = std::move(next);
-  position_ = update.position;
+  cursor_ = update.cursor;
   return true;
 } catch (const JsonError& error) {
   throw std::runtime_error(std::string("the node's response is not a cluster map: ") + error.what());
 }
 
-// A response that lists the nodes also lists the stores, if the cluster tracks them.
+// A response that lists the nodes also lists the stores.
 void ClusterMapReader::takeNodes(ClusterMap& next, const MapUpdate& update, const JsonBody& body) {
   next.nodes = update.nodes;
   next.ownership.nodes.clear();
   for (const auto& [id, node] : *update.nodes) next.ownership.nodes.emplace(memberOf(id), id);
-  next.ownership.tracksStores = body.has("stores");
   next.ownership.stores.clear();
   for (const JsonBody& store : body.objects("stores"))
     next.ownership.stores[memberOf(store.requiredText("node"))] = parseStoreStatus(store);

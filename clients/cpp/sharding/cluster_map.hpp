@@ -30,13 +30,13 @@ class ClusterMapReader {
   MemberId memberOf(const std::string& nodeId);
   // The map has no partitions before the first update.
   const ClusterMap& map() const { return map_; }
-  const MapPosition& position() const { return position_; }
+  const std::string& cursor() const { return cursor_; }
 
-  // Requests and applies the changes, or at an older node the whole map. It returns and throws like apply().
+  // Requests and applies the changes. It returns and throws like apply().
   bool refresh(http::HttpClient& client);
-  // Applies the response to a request for position(), and returns false if nothing has changed. `client`
-  // fetches addresses that the response lacks. Throws std::runtime_error, and keeps the map, if the body is
-  // no cluster map or if handoff is not safe.
+  // Applies the response to a request for the changes since cursor(), and returns false if nothing has
+  // changed. `client` fetches addresses that the response lacks. Throws std::runtime_error, and keeps the
+  // map, if the body is no cluster map or if handoff is not safe.
   bool apply(const http::ClientAnswer& response, http::HttpClient& client);
 
  private:
@@ -45,7 +45,7 @@ class ClusterMapReader {
 
   std::map<std::string, MemberId> members_;
   ClusterMap map_;
-  MapPosition position_;
+  std::string cursor_;
 };
 
 }  // namespace clusterkit

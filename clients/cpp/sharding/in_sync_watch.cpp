@@ -22,7 +22,6 @@ bool InSyncWatch::isClosed(MemberId owner) const {
 }
 
 void InSyncWatch::tick(const Ticks& waits) {
-  if (!map_.tracksStores) return;
   reportLate(countSilence(waits));
   probeOutOfSyncOwners();
 }

@@ -43,17 +43,10 @@ void LocalPartitions::dropOrMark(PartitionId partition) {
 
 // Returns whether other owners are known to have all that this store has (rule DropOnlyWhenOthersServe).
 bool LocalPartitions::mayDrop(PartitionId partition) const {
-  const OwnershipMap& map = view_.map();
   const PartitionOwnership& now = view_.at(partition);
   if (!mayHaveData(partition) || now.isOwner(view_.self())) return false;
   // A primary is in sync and up. Without one, the partition waits, and may need this store's data.
-  const bool isServedByOthers = now.primary != MemberId();
-  // A mark with another cluster ID is from before a restore or a recovery. A cluster that tracks stores has
-  // seen that mark, and would have made this store an owner if it needed the data. A cluster that does not
-  // track them has just forgotten the data, and its primary may lack these writes.
-  const PartitionMark* mark = marks_.find(partition);
-  const bool isForgotten = !map.tracksStores && mark != nullptr && mark->cluster != map.cluster;
-  return isServedByOthers && !isForgotten;
+  return now.primary != MemberId();
 }
 
 // The mark is written after the drop, which deletes the old mark together with the other keys.

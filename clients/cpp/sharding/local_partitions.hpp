@@ -1,8 +1,8 @@
 // The partitions whose data is on a store's own disk.
 //
 // A mark is a record that the store writes beside a partition's data: the cluster ID, the epoch, and whether
-// the data is still there or was dropped. From feature level 2 on (OwnershipMap::tracksStores), the store
-// reports its marks at its start, and the cluster makes it an owner of any data that it still needs.
+// the data is still there or was dropped. The store reports its marks at its start, and the cluster makes it
+// an owner of any data that it still needs.
 #pragma once
 
 #include <vector>

@@ -3,7 +3,6 @@
 
 #include <clusterkit/sharded_store.hpp>
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -11,7 +10,6 @@
 
 #include "clients/cpp/sharding/ownership.hpp"
 #include "clients/cpp/sharding/store_ports.hpp"
-#include "os/random.hpp"
 
 namespace clusterkit {
 
@@ -36,30 +34,11 @@ class NodeLink {
   virtual void catchUp(Duration limit, Done onDone) = 0;
 
   // Asks whether the node regards its store as in sync. Unlike the store, it knows of partitions that are
-  // about to arrive. A node that cannot judge that agrees.
+  // about to arrive.
   virtual void confirmInSync(Done onDone) = 0;
   virtual void heartbeat(std::uint64_t run) = 0;
   // Returns the node's log, or for a node in another process a log on standard error.
   virtual Log& log() = 0;
-};
-
-// StartKey supplies the Idempotency-Key of a store's start below feature level 2. A retry must count as the
-// same start, or all copies would begin again. The cluster remembers the outcome under the key, so the start
-// after that needs a new key. Any thread may use it.
-class StartKey {
- public:
-  // Returns the key for such a start, and an empty string for all other reports.
-  std::string of(const StoreReport& report) const {
-    const auto* start = std::get_if<StartStore>(&report);
-    if (start == nullptr || start->run != 0) return {};
-    return "store-start/" + hex64(store_) + "/" + std::to_string(outcomes_);
-  }
-  // Records that the cluster has decided on the start, and so switches to a new key.
-  void decided() { ++outcomes_; }
-
- private:
-  const std::uint64_t store_ = random64();
-  std::atomic<unsigned> outcomes_{0};
 };
 
 // Connects to the node at `address`, such as "127.0.0.1:8080". Throws StoreError if no node responds there,

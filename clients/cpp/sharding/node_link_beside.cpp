@@ -1,5 +1,6 @@
 #include <clusterkit/sharded_store.hpp>
 
+#include <atomic>
 #include <condition_variable>
 #include <mutex>
 #include <thread>
@@ -86,12 +87,11 @@ class LinkBeside final : public NodeLink {
     });
   }
 
-  // A node before version 0.7 refuses the parameter.
   void confirmInSync(Done onDone) override {
     run([onDone = std::move(onDone)](http::HttpClient& client) {
       runAndReport(onDone, [&] {
         const http::ClientAnswer response = client.get("/readyz?store=true");
-        if (response.status != 200 && response.status != 400) throw std::runtime_error(response.body);
+        if (response.status != 200) throw std::runtime_error(response.body);
       });
     });
   }
@@ -166,13 +166,9 @@ class LinkBeside final : public NodeLink {
   void post(http::HttpClient& client, const StoreReport& report) {
     const StoreReportRequest request =
         requestFor(report, [this](MemberId member) { return member == self_ ? nodeId_ : idOf(member); });
-    std::vector<http::Header> headers;
-    if (std::string key = startKey_.of(report); !key.empty()) headers.push_back({"Idempotency-Key", key});
-    const http::ClientAnswer response = client.post(request.target, request.body, headers);
-    const bool isRefused = response.status / 100 == 4;
-    if (response.status == 200) readMap(client);
-    if (!headers.empty() && (response.status == 200 || isRefused)) startKey_.decided();
+    const http::ClientAnswer response = client.post(request.target, request.body);
     if (response.status != 200) throw std::runtime_error(response.body);
+    readMap(client);
   }
 
   NodeId idOf(MemberId member) const {
@@ -195,41 +191,27 @@ class LinkBeside final : public NodeLink {
   }
 
   // Waits for changes without blocking readMap(). If that has updated the map meanwhile, the response is
-  // dropped, and the next poll gets the rest. Returns false if the node lacks the route.
-  bool pollChanges(http::HttpClient& client) {
+  // dropped, and the next poll gets the rest.
+  void pollChanges(http::HttpClient& client) {
     std::unique_lock order(refreshing_);
-    if (reader_.position().cursor.empty() && reader_.refresh(client)) deliverMap();
-    const MapPosition from = reader_.position();
-    if (from.cursor.empty()) return false;
+    if (reader_.cursor().empty() && reader_.refresh(client)) deliverMap();
+    const std::string from = reader_.cursor();
     order.unlock();
-    const http::ClientAnswer response = client.get(from.changesTarget() + "&wait=30s");
+    const http::ClientAnswer response = client.get(mapChangesTarget(from) + "&wait=30s");
     order.lock();
-    if (reader_.position().cursor != from.cursor) return true;
-    if (response.status == 404 ? reader_.refresh(client) : reader_.apply(response, client)) deliverMap();
-    return true;
-  }
-
-  // Waits at an older node for an event after `since`, because each change of owners has one. Returns false
-  // if the node is stalled.
-  static bool pollEvents(http::HttpClient& client, std::string& since) {
-    const http::ClientAnswer events = client.get("/v1/events?types=partition_change&limit=1000" + since);
-    since.clear();
-    if (events.status == 200)
-      since = "&wait=30s&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
-    return events.status == 200 || events.status == 410;
+    if (reader_.cursor() == from && reader_.apply(response, client)) deliverMap();
   }
 
   void watch() {
     http::HttpClient client(address_, kPollTimeouts, abort_, access_);
-    std::string since;
     while (!abort_->aborted()) {
       try {
-        if (pollChanges(client) || pollEvents(client, since)) continue;
+        pollChanges(client);
       } catch (const std::exception&) {
         // The node is down, stalled or in no cluster. The store's own calls report that.
+        std::unique_lock lock(mutex_);
+        changed_.wait_for(lock, kPollRetry, [this] { return ends_; });
       }
-      std::unique_lock lock(mutex_);
-      changed_.wait_for(lock, kPollRetry, [this] { return ends_; });
     }
   }
 
@@ -241,7 +223,6 @@ class LinkBeside final : public NodeLink {
   MapListener onMap_;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   std::mutex refreshing_;
-  StartKey startKey_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   bool ends_ = false;                 // guarded by mutex_

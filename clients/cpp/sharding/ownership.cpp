@@ -40,7 +40,7 @@ const StoreStatus* OwnershipMap::storeOf(MemberId member) const {
 }
 
 OwnershipMap ownershipOf(const ClusterState& state, const OwnershipMap& known) {
-  OwnershipMap map{state.mapEpoch(), {}, state.facts->id, state.appliedIndex, {}, tracksStores(state)};
+  OwnershipMap map{state.mapEpoch(), {}, state.facts->id, state.appliedIndex};
   const PartitionMap& partitions = *state.partitions;
   std::vector<PartitionId> changed;
   if (!known.partitions.empty() && known.cluster == map.cluster && known.index <= map.index &&

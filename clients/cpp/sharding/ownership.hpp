@@ -53,8 +53,6 @@ struct OwnershipMap {
   // This is the applied index of the state that the map was taken from.
   LogIndex index = {};
   std::map<MemberId, NodeId> nodes = {};
-  // The cluster has feature level 2 or higher.
-  bool tracksStores = false;
   std::map<MemberId, StoreStatus> stores = {};
 
   // A map of another cluster counts as newer, because the node now belongs to that cluster.

@@ -141,8 +141,7 @@ void PartitionCopier::report(const Copy& copy) {
   if (!isReportingBatch_) reportBatch();
 }
 
-// One batch is in progress at a time. The copies that it has not settled are reported singly, which also
-// serves clusters that accept no batches.
+// One batch is in progress at a time. The copies that it has not settled are reported singly.
 void PartitionCopier::reportBatch() {
   ReportPartitionsReady ready{view_.self(), {}};
   std::vector<Copy> batch;

@@ -23,8 +23,8 @@ StopProgress progressOfPartition(const StoppingStore& store, const PartitionOwne
 }  // namespace
 
 StopProgress stopProgressOf(const StoppingStore& store, const OwnershipMap& map) {
-  // A handover needs a cluster that knows this store, and that has feature level 2.
-  if (!store.serves || !map.tracksStores) return StopProgress::Needed;
+  // A handover needs a cluster that knows this store.
+  if (!store.serves) return StopProgress::Needed;
   // A refused Close is not reported again, whereas a Stop is repeated until the cluster knows it.
   if (store.isRunning) return store.isCloseRefused ? StopProgress::Needed : StopProgress::Unreported;
   // These writes still have to be handed over to their new primaries.

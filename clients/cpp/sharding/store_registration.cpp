@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "base/cluster_generation.hpp"
 #include "base/text.hpp"
 
 namespace clusterkit {
@@ -63,8 +62,7 @@ bool StoreRegistration::isForgottenIn(const OwnershipMap& map) const {
   // A restore or a recovery changes the cluster's ID. Its owners may then be older than this store's data,
   // and the store would drop what the cluster gives to others (rule ReportAgainWhenForgotten).
   const bool isOtherCluster = map.cluster != *servesIn_;
-  const bool lacksStart = map.tracksStores && !isKnown(map.storeOf(self_));
-  return isOtherCluster || lacksStart;
+  return isOtherCluster || !isKnown(map.storeOf(self_));
 }
 
 void StoreRegistration::stopServing() {
@@ -77,15 +75,13 @@ bool StoreRegistration::isRefused() const {
   return own() != nullptr && own()->state == StoreState::Foreign && own()->run == run_;
 }
 
-void StoreRegistration::offer() {
-  if (map_.tracksStores) attempt();
-}
+void StoreRegistration::offer() { attempt(); }
 
 void StoreRegistration::onMap() {
   if (!std::exchange(failed_, hasFailed(own())) && failed_) backoff_.failed(loop_.now());
-  // A run of 0 means that the store started below feature level 2.
+  // The cluster forgets the runs when the handoff mode changes.
   const bool lacksRun = servesIn_ && own() != nullptr && own()->run == 0;
-  const bool staysRefused = refusedIn_ == map_.cluster && (!map_.tracksStores || isRefused());
+  const bool staysRefused = refusedIn_ == map_.cluster && isRefused();
   if (lacksRun || (mustReportStart_ && !staysRefused)) attempt();
 }
 
@@ -114,7 +110,7 @@ bool StoreRegistration::canWrite() try {
 }
 
 void StoreRegistration::reportFailure(const std::string& problem) {
-  if (!map_.tracksStores || std::exchange(isReportingFailure_, true)) return;
+  if (std::exchange(isReportingFailure_, true)) return;
   ports_.report(ReportStoreFailure{self_, run_, StoreState::Failing, asProblem(problem)},
                 lifetime_.guard([this](bool) { isReportingFailure_ = false; }));
 }
@@ -142,49 +138,35 @@ void StoreRegistration::reportStart() {
   const bool knowsThisRun = own() != nullptr && own()->run == run_;
   const bool isDecided = sentAfter_ && knowsThisRun && (isRefused() || own()->start != *sentAfter_);
   if (isDecided) return onStartDecided();
-  std::optional<StartStore> start = claimFromMarks();
-  if (!start) return attemptLater();
-  if (const auto refusal = untrackedRefusal()) return refuse(*refusal);
+  const std::optional<StoredData> data = claimFromMarks();
+  if (!data) return attemptLater();
   sentAfter_ = own() != nullptr ? own()->start : LogIndex();
   sentIn_ = map_.cluster;
-  if (map_.tracksStores) start = {self_, start->data, run_, map_.cluster, sentAfter_->value, marks_.list()};
-  ports_.report(*std::move(start), lifetime_.guard([this](bool accepted) {
+  StartStore start{self_, *data, run_, map_.cluster, sentAfter_->value, marks_.list()};
+  ports_.report(std::move(start), lifetime_.guard([this](bool accepted) {
     (accepted && sentAfter_) ? onStartDecided() : attemptLater();
   }));
 }
 
 // Decides whether the store says that it has every write that it ever took (rule CompleteOnlyWithAllWrites).
 // Returns nothing if the application throws. The error is already logged.
-std::optional<StartStore> StoreRegistration::claimFromMarks() try {
+std::optional<StoredData> StoreRegistration::claimFromMarks() try {
   marks_.readAll();
   // A wipe deletes the marks with the data. Those that a copy has brought since then name other authors.
   if (claim_ == StoreClaim::CompleteUnlessWiped)
     claim_ = marks_.hasOwn() ? StoreClaim::Complete : StoreClaim::Incomplete;
-  if (claim_ == StoreClaim::Complete) return StartStore{self_, StoredData::Complete};
+  if (claim_ == StoreClaim::Complete) return StoredData::Complete;
   // Once this start is accepted, later ones claim to be complete. The marks must not vouch for old data then.
   marks_.markAllPartial();  // rule MarkPartialWhenIncomplete
-  return StartStore{self_, StoredData::Incomplete};
+  return StoredData::Incomplete;
 } catch (const std::exception&) {
-  return std::nullopt;
-}
-
-// Below feature level 2 the cluster does not look at marks, so the store itself applies rule
-// RefuseForeignData.
-std::optional<std::string> StoreRegistration::untrackedRefusal() const {
-  for (std::uint32_t p = 0; !map_.tracksStores && p < map_.partitions.size(); ++p) {
-    const PartitionMark* mark = marks_.find(PartitionId(p));
-    if (mark == nullptr || !mark->hasData() || sameCluster(mark->cluster, map_.cluster)) continue;
-    return "the store has the data of another cluster (" + hex64(mark->cluster.value) +
-           "): if this cluster is to continue with that data, upgrade it, start the store again and run " +
-           "'clusterkit adopt'; otherwise move the store's data aside";
-  }
   return std::nullopt;
 }
 
 void StoreRegistration::onStartDecided() {
   sentAfter_.reset();
   if (isRefused()) return refuse(own()->problem);
-  if (map_.cluster != sentIn_ || (map_.tracksStores && !isKnown(own())))
+  if (map_.cluster != sentIn_ || !isKnown(own()))
     return attemptLater();  // The cluster has forgotten the store again.
   mustReportStart_ = isAttempting_ = false;
   wasAccepted_ = true;

@@ -53,7 +53,7 @@ class StoreRegistration {
   void stop(StoreExit exit);
   // Returns how the store ends, or nullopt if stop() has not been called since start().
   std::optional<StoreExit> exit() const { return exit_; }
-  // Returns true if the report of a Close has failed, as it does below feature level 7.
+  // Returns true if the report of a Close has failed.
   bool isCloseRefused() const { return isCloseRefused_; }
   // Returns true if the cluster regards this run of the store as working.
   bool isRunning() const;
@@ -67,7 +67,7 @@ class StoreRegistration {
   void onMap();
   // Sends a heartbeat, and checks the store's health. Call it every kStoreTick.
   void tick();
-  // Tells the cluster to continue without this store for a while. Does nothing below feature level 2.
+  // Tells the cluster to continue without this store for a while.
   void reportFailure(const std::string& problem);
 
  private:
@@ -76,8 +76,7 @@ class StoreRegistration {
   void attempt();
   void attemptLater();
   void reportStart();
-  std::optional<StartStore> claimFromMarks();
-  std::optional<std::string> untrackedRefusal() const;
+  std::optional<StoredData> claimFromMarks();
   void onStartDecided();
   void refuse(const std::string& reason);
   bool canWrite();

@@ -28,11 +28,10 @@ void writeMarks(JsonText& json, const MarkList& marks) {
 StoreReportRequest requestOf(const StartStore& start, const IdOf& idOf) {
   const std::string target =
       storePath(idOf(start.member)) + "?complete=" + (start.data == StoredData::Complete ? "true" : "false");
-  if (!start.marks) return {target, ""};
   JsonText json;
   json.beginObject().field("run", hex64(start.run)).field("cluster", hex64(start.cluster.value));
   if (start.after) json.field("after", *start.after);
-  writeMarks(json, *start.marks);
+  writeMarks(json, start.marks.value());
   return {target, json.endObject().take()};
 }
 

@@ -91,8 +91,7 @@ StopProgress StoreRules::stopProgress() const {
 }
 
 bool StoreRules::isInSync() const {
-  const bool countsAsWorking = !view_.map().tracksStores || registration_.isRunning();
-  return view_.serves() && countsAsWorking && view_.isInSyncWhereOwner();
+  return view_.serves() && registration_.isRunning() && view_.isInSyncWhereOwner();
 }
 
 MemberId StoreRules::primaryOf(const std::string& key) const {

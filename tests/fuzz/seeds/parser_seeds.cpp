@@ -109,15 +109,16 @@ std::vector<Seed> nodeOutputSeeds() {
        R"("cluster":"0000000000000007","store_options":{"a":"b"},"store_secrets":["c"],)"
        R"("leftovers":["store-x.data"],"peers":["n2:8080"],"failed_store":"x","store_failure":"y"})"},
       {"client_response", "map",
-       R"({"cluster":{"id":"7","nodes":[{"id":"n1","ip":":80","status":"active"}],)"
+       R"({"cursor":"a","cluster":{"id":"7","nodes":[{"id":"n1","ip":":80","status":"active"}],)"
        R"("partition_map":{"partitions":{"p0":{"id":"p0","primary_node":"n1"},"p1":{"id":"p1"}}}}})"
        "\n"
-       R"({"full":false,"cluster":{"id":"7","partition_map":{"partitions":{"p1":{"id":"p1","epoch":2}}}}})"},
+       R"({"cursor":"b","full":false,)"
+       R"("cluster":{"id":"7","partition_map":{"partitions":{"p1":{"id":"p1","epoch":2}}}}})"},
       {"client_response", "group",
-       R"({"cluster_id":"0000000000000007","version":1,"kind":"numbered","partition_count":1,)"
+       R"({"cursor":"a","cluster_id":"0000000000000007","version":1,"kind":"numbered","partition_count":1,)"
        R"("workers":[{"id":"w"}],"partitions":[{"partition":"p0","state":"held","epoch":1,"worker":"w"}]})"
        "\n"
-       R"({"cluster_id":"0000000000000007","version":2,"kind":"tasks","full":false,)"
+       R"({"cursor":"a","cluster_id":"0000000000000007","version":2,"kind":"tasks","full":false,)"
        R"("removed_partitions":["p0"]})"},
       {"client_response", "events",
        R"({"last_seq":7,"events":[{"seq":7,"type":"value_change","index":30,"epoch":5,)"

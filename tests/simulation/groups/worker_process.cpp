@@ -52,7 +52,7 @@ void WorkerProcess::stall() {
 
 void WorkerProcess::giveBack() {
   if (work_.empty()) return;
-  state_.fail(work_.begin()->first, work_.begin()->second.epoch.value, "a simulated failure", now());
+  state_.fail(work_.begin()->first, work_.begin()->second.epoch.value, "a simulated failure");
   wakeAt(now());
 }
 
@@ -105,7 +105,7 @@ void WorkerProcess::work() {
   for (const auto& [partition, work] : work_)
     if (suffers(LastingFault::FailingWorker) ||
         (parts_.lasting == LastingFault::FailingPartition && partition == parts_.plan.nameOf(0)))
-      state_.fail(partition, work.epoch.value, "a lasting failure", now());
+      state_.fail(partition, work.epoch.value, "a lasting failure");
   for (const WorkerState::Step& step : state_.advance(now())) take(step);
   const std::size_t ended = std::erase_if(work_, [this](const auto& one) {
     if (now() < std::min(one.second.endsAt, state_.leaseEnd())) return false;

@@ -16,7 +16,6 @@ WorkerState::Response grantsOf(const ClusterState& state, const WorkerRecord& wo
     if (one.isGranted())
       response.grants.push_back({one.name, one.epoch.value, one.state == GrantState::Releasing});
   });
-  response.featureLevel = state.level;
   return response;
 }
 

@@ -11,7 +11,7 @@ namespace {
 
 std::string text(Duration duration) { return std::to_string(duration.count()) + "ns"; }
 
-// Writes only the options that are set, because an older node rejects these fields.
+// Writes only the options that are set, so that the node's defaults apply to the others.
 void writeOptions(JsonText& json, const NewCheck& check) {
   if (check.tls) json.flag("tls", true);
   if (!check.serverName.empty()) json.field("server_name", check.serverName);

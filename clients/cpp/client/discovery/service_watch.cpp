@@ -40,9 +40,8 @@ bool haveSameContent(const List& a, const List& b) {
                     [&](const Service& x, const Service& y) { return fields(x) == fields(y); });
 }
 
-// Returns nothing if the node does not know its age. An older node reports none, so only its silence counts.
+// Returns nothing if the node does not know its age.
 std::optional<Duration> ageOf(const http::ClientAnswer& response) {
-  if (response.headers.find(http::kAgeHeader) == nullptr) return Duration();
   const auto millis = response.number(http::kAgeHeader);
   if (!millis || *millis > static_cast<std::uint64_t>(24h * 365 / 1ms)) return std::nullopt;
   return std::chrono::milliseconds(static_cast<std::int64_t>(*millis));

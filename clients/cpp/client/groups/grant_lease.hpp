@@ -1,7 +1,6 @@
 // The lease of one grant.
 #pragma once
 
-#include <atomic>
 #include <clusterkit/types.hpp>
 #include <memory>
 #include <mutex>
@@ -53,10 +52,6 @@ class GrantLease {
     over_ = true;
   }
 
-  // Returns false if the cluster is too old to accept a failed grant. Failed starts then continue their
-  // backoff.
-  bool isReturnable() const { return returnable_; }
-  void setReturnable(bool returnable) { returnable_ = returnable; }
   // Ends the grant as failed, unless it is already over.
   void fail(const std::string& reason) {
     const std::lock_guard guard(mutex_);
@@ -80,7 +75,6 @@ class GrantLease {
  private:
   const OwningProcess process_;
   const std::shared_ptr<WakeFlag> onFailure_;
-  std::atomic<bool> returnable_ = false;
   // The mutex guards the members below.
   mutable std::mutex mutex_;
   MonotonicTime stopsAt_, endsAt_, progressAt_ = bootNow();

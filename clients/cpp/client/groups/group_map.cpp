@@ -8,24 +8,14 @@
 #include "placement/partition_hash.hpp"
 
 namespace clusterkit {
-namespace {
-
-// An older node names its cluster only in the ETag, as "CLUSTER-VERSION". A proxy may put W/ before that.
-ClusterId clusterInPosition(std::string_view position) {
-  if (const std::size_t quote = position.find('"'); quote != std::string_view::npos)
-    position.remove_prefix(quote + 1);
-  if (const auto id = parseHex64(position.substr(0, position.find('-')))) return ClusterId(*id);
-  throw JsonError("the response names no cluster");
-}
-
-}  // namespace
 
 GroupMap parseGroupMap(const http::ClientAnswer& response) {
   const JsonBody body(response.body);
   GroupMap map;
-  if (const std::string* etag = response.headers.find("ETag")) map.etag = *etag;
-  map.cursor = body.text("cursor").value_or("");
-  map.cluster = clusterInPosition(body.text("cluster_id").value_or(map.etag));
+  map.cursor = body.requiredText("cursor");
+  const auto cluster = parseHex64(body.requiredText("cluster_id"));
+  if (!cluster) throw JsonError("the response names no cluster");
+  map.cluster = ClusterId(*cluster);
   map.full = body.flag("full").value_or(true);
   map.removedPartitions = body.texts("removed_partitions");
   map.removedWorkers = body.texts("removed_workers");

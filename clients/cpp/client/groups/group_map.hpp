@@ -1,5 +1,4 @@
-// The owners of a group's partitions, parsed from a response to GET /v1/groups/{group}/map or GET
-// /v1/groups/{group}.
+// The owners of a group's partitions, parsed from a response to GET /v1/groups/{group}/map.
 #pragma once
 
 #include <clusterkit/group_router.hpp>
@@ -18,14 +17,12 @@ namespace clusterkit {
 struct GroupMap {
   ClusterId cluster;
   std::uint64_t version = 0;
-  std::string etag;
   // This is the number of partitions, or 0 in a group of tasks.
   std::uint32_t numbered = 0;
   // Every partition has an entry. It is empty while no worker holds the partition. Addresses and zones are in
   // `workers`.
   std::map<std::string, std::optional<GroupOwner>, std::less<>> owners;
   std::map<std::string, GroupOwner> workers = {};
-  // A map has a cursor, or if it is from an older node an ETag.
   std::string cursor = {};
   // If this is false, the map has only what has changed.
   bool full = true;

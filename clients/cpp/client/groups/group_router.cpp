@@ -51,23 +51,13 @@ struct FollowedGroup {
     }
   }
 
-  // A 404 for the changes means an older node or a missing group. The request for the whole map tells which.
   http::ClientAnswer poll(MonotonicTime until) {
-    const std::string wait = "?wait=" + formatDuration(kMapWait);
     NodeRequest changes{.target = path + "/map", .silence = kMapTimeout};
     if (!map.cursor.empty()) {
-      changes.target += wait + "&since=" + map.cursor;
+      changes.target += "?wait=" + formatDuration(kMapWait) + "&since=" + map.cursor;
       changes.silence += kMapWait;
     }
-    if (http::ClientAnswer response = ask(connections, changes, until, {404}); response.status != 404)
-      return response;
-    NodeRequest whole{.target = path, .silence = kMapTimeout};
-    if (!map.etag.empty()) {
-      whole.target += wait;
-      whole.headers = {{"If-None-Match", map.etag}};
-      whole.silence += kMapWait;
-    }
-    return ask(connections, whole, until, {304, 404});
+    return ask(connections, changes, until, {404});
   }
 
   // Returns false if the next request would not wait at the node. Only the calling thread changes the map, so
@@ -75,12 +65,11 @@ struct FollowedGroup {
   bool refresh(MonotonicTime until) {
     const http::ClientAnswer response = poll(until);
     if (response.status == 404) {
-      publish(GroupMap{map.cluster, map.version, {}, 0, {}}, Attempts(false).refused(response));
+      publish(GroupMap{map.cluster, map.version, 0, {}}, Attempts(false).refused(response));
       return false;
     }
-    std::optional<GroupMap> received;
-    if (response.status != 304) received = read([&response] { return parseGroupMap(response); });
-    if (received && received->isOlderThan(map)) {
+    GroupMap received = read([&response] { return parseGroupMap(response); });
+    if (received.isOlderThan(map)) {
       connections.moveOn();
       return false;
     }

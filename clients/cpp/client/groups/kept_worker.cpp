@@ -267,7 +267,6 @@ void KeptWorker::takeFailures() {
   for (const auto& [partition, work] : work_) {
     if (work.stopping) continue;
     GrantLease& lease = *work.grant.lease;
-    lease.setReturnable(state_.reportsFailures());
     if (progressTimeout_ > Duration()) {
       const MonotonicTime due = lease.progressAt() + progressTimeout_;
       if (now >= due)
@@ -275,7 +274,7 @@ void KeptWorker::takeFailures() {
       else
         progressDue_ = std::min(progressDue_, due);
     }
-    if (const auto reason = lease.failure()) state_.fail(partition, work.grant.epoch.value, *reason, now);
+    if (const auto reason = lease.failure()) state_.fail(partition, work.grant.epoch.value, *reason);
   }
 }
 

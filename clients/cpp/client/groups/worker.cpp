@@ -100,7 +100,7 @@ struct Worker::Parts {
       guard.unlock();
       const auto failure = call("gained", options.gained, grant);
       if (!failure) return;
-      if (++failedStarts >= kMaxFailedStarts && grant.lease->isReturnable()) grant.fail(*failure);
+      if (++failedStarts >= kMaxFailedStarts) grant.fail(*failure);
       call("lost", options.lost, grant);
       guard.lock();
       begun.erase(grant.partition);

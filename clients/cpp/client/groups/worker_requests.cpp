@@ -99,7 +99,6 @@ WorkerState::Response WorkerRequests::parseResponse(const http::ClientAnswer& an
       response.grants.push_back(
           {grant.requiredText("partition"), grant.requiredNumber("epoch"), grant.flag("release") == true});
     response.partitionCount = static_cast<std::uint32_t>(body.number("partition_count").value_or(0));
-    response.featureLevel = body.number("feature_level").value_or(0);
     return response;
   });
 }

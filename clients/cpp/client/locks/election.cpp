@@ -53,7 +53,6 @@ struct LeaderObserver::Parts {
       const JsonBody page(response.body);
       return std::pair(page.requiredText("cursor"), !page.objects("changes").empty());
     });
-    if (!hasChanges) connections.afterQuietPoll();
     const ForkGuard whole;
     mustRead = hasChanges || cursor.empty();
     cursor = std::move(next);

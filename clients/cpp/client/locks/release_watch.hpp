@@ -22,7 +22,7 @@ class ReleaseWatch {
  private:
   Connections connections_;
   const std::string target_;
-  std::string cursor_;  // With it, a node that ignores the header still waits for a change of the key.
+  std::string cursor_;  // With it, the node needs no read barrier, and sends no unchanged value.
 };
 
 }  // namespace clusterkit

@@ -25,10 +25,10 @@ TEST(MapAge, CountsFromTheStartOfTheRequestAndIgnoresOlderConfirmations) {
   EXPECT_EQ(age.grace(3s, MonotonicTime(12s)), 3s);
 }
 
-TEST(MapAge, CountsOnlyTheSilenceOfAnOlderNode) {
+TEST(MapAge, StaysStaleAfterAResponseWithoutAnAge) {
   MapAge age(2s);
-  EXPECT_TRUE(age.confirm(MonotonicTime(10s), {}));
-  EXPECT_EQ(age.timeLeft(MonotonicTime(11s)), 1s);
+  EXPECT_FALSE(age.confirm(MonotonicTime(10s), {}));
+  EXPECT_TRUE(age.isStale(MonotonicTime(10s)));
 }
 
 TEST(MapAge, ChangesNothingWithoutALimit) {

@@ -2,11 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include <atomic>
-
 #include "base/cluster_generation.hpp"
 #include "clients/cpp/client/map_follower.hpp"
 #include "http/support/answering_server.hpp"
+#include "support/eventually.hpp"
 
 namespace clusterkit {
 namespace {
@@ -32,31 +31,39 @@ TEST(SharedArray, NamesOnlyTheReplacedElementsAndKeepsEarlierVersions) {
   EXPECT_EQ(last[256], 3);
 }
 
-TEST(Topology, IsFollowedFromAnOlderNodeToItsChangesAfterAnUpgrade) {
-  std::atomic<bool> upgraded = false;
+TEST(Topology, IsFollowedByItsChanges) {
   const auto map = [](const std::string& primary, const std::string& fields) {
     return http::jsonResponse("{" + fields + R"("cluster":{"id":"c100010001","partition_map":{"partitions":{
         "partition-0":{"id":"partition-0","primary_node":")" +
                               primary + R"("}}}}})");
   };
   const http::test::AnsweringServer node([&](const http::Request& request) {
-    if (request.path == "/v1/events") return http::jsonResponse(R"({"events":[],"last_seq":1})");
-    if (request.path == "/cluster") return map("a", "");
-    if (!upgraded) return http::test::refusal(404, "not_found");
     if (request.query.empty()) return map("a", R"("cursor":"one","full":true,)");
     if (request.query.starts_with("since=one&")) return map("b", R"("cursor":"two","full":false,)");
     return http::test::refusal(503, "no_leader");
   });
   MapFollower follower({node.address()}, nullptr);
   const std::chrono::minutes limit(1);
-  EXPECT_EQ(follower.map(limit)->partitions[0].primary, "a");
-  upgraded = true;
   EXPECT_TRUE(follower.mapThat([](const Topology& now) { return now.partitions[0].primary == "b"; }, limit));
+}
+
+TEST(Topology, FailsWithTheErrorOfANodeThatLacksTheRoute) {
+  const http::test::AnsweringServer node(
+      [](const http::Request&) { return http::test::refusal(404, "not_found"); });
+  MapFollower follower({node.address()}, nullptr);
+  EXPECT_TRUE(test::eventually([&] {
+    try {
+      follower.map({});
+    } catch (const ClientError& error) {
+      return error.code() == "not_found";
+    }
+    return false;
+  }));
 }
 
 TEST(Topology, RefusesAChangeOfAPartitionThatItLacks) {
   const JsonBody body(
-      R"({"full":false,"cluster":{"id":"1","partition_map":{"partitions":{"partition-4":{}}}}})");
+      R"({"cursor":"c","full":false,"cluster":{"id":"1","partition_map":{"partitions":{"partition-4":{}}}}})");
   EXPECT_EQ(parseMapUpdate({}, body, 5, {}).partitions.size(), 1U);
   EXPECT_THROW(parseMapUpdate({}, body, 4, {}), JsonError);
 }

@@ -13,7 +13,7 @@ class WorkerRules : public testing::Test {
   using Grants = std::vector<WorkerState::Grant>;
 
   bool hear(const WorkerState::Request& request, std::uint64_t version, Grants grants) {
-    return worker_.heard(request, {version, 10s, std::move(grants), 0, level_}, now_);
+    return worker_.heard(request, {version, 10s, std::move(grants)}, now_);
   }
   bool ask(std::uint64_t version, Grants grants) {
     return hear(worker_.request(now_), version, std::move(grants));
@@ -28,16 +28,15 @@ class WorkerRules : public testing::Test {
   }
 
   MonotonicTime now_{1h};
-  std::uint64_t level_ = 3;
   WorkerState worker_{2s};
 };
 
 TEST_F(WorkerRules, StartAndConfirmANewCountOnlyAfterTheFormerWorkHasEnded) {
   for (const bool follows : {true, false}) {
     WorkerState worker(2s, follows);
-    worker.heard(worker.request(now_), {1, 10s, {{"partition-0", 1}}, 1, 3}, now_);
+    worker.heard(worker.request(now_), {1, 10s, {{"partition-0", 1}}, 1}, now_);
     worker.advance(now_);
-    worker.heard(worker.request(now_), {2, 10s, {{"partition-0", 2}, {"partition-1", 2}}, 2, 3}, now_);
+    worker.heard(worker.request(now_), {2, 10s, {{"partition-0", 2}, {"partition-1", 2}}, 2}, now_);
     EXPECT_EQ(worker.advance(now_).size(), 1U) << "the parent stops, and the child waits";
     EXPECT_FALSE(worker.request(now_).confirms);
     worker.stopped("partition-0");
@@ -47,19 +46,10 @@ TEST_F(WorkerRules, StartAndConfirmANewCountOnlyAfterTheFormerWorkHasEnded) {
   }
 }
 
-TEST_F(WorkerRules, KeepWorkingWhenOnlySomeNodesReportTheCount) {
-  ask(1, {{"partition-0", 1}});
-  EXPECT_EQ(steps(), "+partition-0");
-  for (const std::uint32_t count : {4U, 0U, 4U}) {
-    worker_.heard(worker_.request(now_), {1, 10s, {{"partition-0", 1}}, count}, now_);
-    EXPECT_EQ(steps(), "");
-  }
-}
-
 TEST_F(WorkerRules, ReportAFailureAtOnceButReleaseOnlyAfterTheWorkHasEnded) {
   ask(1, {{"a", 1}});
   steps();
-  worker_.fail("a", 1, "disk full", now_);
+  worker_.fail("a", 1, "disk full");
   EXPECT_EQ(steps(), "-a");
   EXPECT_TRUE(worker_.hasNews());
   EXPECT_EQ(worker_.request(now_).failed.at(0).reason, "disk full");
@@ -68,19 +58,6 @@ TEST_F(WorkerRules, ReportAFailureAtOnceButReleaseOnlyAfterTheWorkHasEnded) {
   worker_.stopped("a");
   EXPECT_EQ(worker_.request(now_).released.size(), 1U);
   ask(3, {{"a", 3}});
-  EXPECT_EQ(steps(), "+a");
-}
-
-TEST_F(WorkerRules, RetryAFailedGrantLocallyInAnOlderCluster) {
-  level_ = 2;
-  ask(1, {{"a", 1}});
-  steps();
-  worker_.fail("a", 1, "disk full", now_);
-  EXPECT_EQ(steps(), "-a");
-  worker_.stopped("a");
-  EXPECT_EQ(steps(), "");
-  EXPECT_TRUE(worker_.request(now_).failed.empty());
-  now_ += 1s;
   EXPECT_EQ(steps(), "+a");
 }
 

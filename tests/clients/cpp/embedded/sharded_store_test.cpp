@@ -276,7 +276,6 @@ TEST_F(ShardedStores, AndTheirClientsAreRefusedByANodeOfAnotherCluster) {
   EXPECT_THAT([&] { client.get("key"); }, isRefused);
 }
 
-// The cluster remembers a refusal with the key of the request.
 TEST_F(ShardedStores, StartAsSoonAsTheClusterLetsThem) {
   handoff_ = "immediate";
   isOnDisk_ = true;

@@ -42,17 +42,6 @@ TEST_F(LocalPartitionsTest, KeepsAndOffersItsDataWhenNoOwnerIsInSync) {
   EXPECT_TRUE(local_.hasDataToOffer(kPartition));
 }
 
-TEST_F(LocalPartitionsTest, KeepsDataFromBeforeARestoreWhenTheClusterIgnoresMarks) {
-  OwnershipMap restored = mapOf(servedBy(3, {kSecond}));
-  restored.cluster = ClusterId(8);
-  restored.tracksStores = false;
-  follow(restored);
-  EXPECT_EQ(disk_.drops, 0);
-  restored.tracksStores = true;
-  follow(restored);
-  EXPECT_EQ(disk_.drops, 1);
-}
-
 TEST_F(LocalPartitionsTest, ChangesItsGenerationWhenItWasOutOfSyncInBetween) {
   const std::uint64_t before = local_.generationOf(kPartition);
   follow(mapOf(servedBy(3, {kSecond, kSelf})));

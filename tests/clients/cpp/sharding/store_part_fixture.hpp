@@ -90,8 +90,7 @@ class StorePartFixture : public ::testing::Test {
     return {.epoch = now.epoch,
             .partitions = {now},
             .cluster = kCluster,
-            .nodes = {{kSelf, "a"}, {kSecond, "b"}, {kThird, "c"}},
-            .tracksStores = true};
+            .nodes = {{kSelf, "a"}, {kSecond, "b"}, {kThird, "c"}}};
   }
   void enter(OwnershipMap map) {
     view_.setMap(std::move(map));

@@ -201,8 +201,6 @@ void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Done onD
   const auto command = [this, report, cluster = state().facts->id, boot = at(from).boot, from]() mutable {
     if (cluster != state().facts->id || boot != at(from).boot || !at(from).runs)
       return Outcome{OutcomeCode::NoCluster, {}, 0, {}};
-    if (std::holds_alternative<ReportPartitionsReady>(report) && state().level < ReportPartitionsReady::since)
-      return Outcome{OutcomeCode::InvalidArgument, {}, 0, {}};
     return std::visit(
         [this](auto body) {
           if constexpr (requires { body.member; }) body.member = at(body.member).member;
@@ -219,7 +217,7 @@ void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Done onD
       return waitFor(at(from), outcome.index, std::move(*response));
     scheduler_.after(delay(), [response] { (*response)(false); });
   });
-  if (plan_.level >= kStoreLevel && !peace_ && chance(plan_.messageLoss))
+  if (!peace_ && chance(plan_.messageLoss))
     scheduler_.after(upTo(4s), [command = command]() mutable { command(); });
 }
 
@@ -305,7 +303,7 @@ void StoreWorld::leader() {
 // Acts as the manual says: adopts when all nodes are up, and stops waiting only after all stores reported.
 void StoreWorld::operate() {
   std::erase_if(remounted_, [this](PartitionId one) { return !state().copiesOf(one).emptied(); });
-  if (!tracksStores(state()) || isUnmounted_) return;
+  if (isUnmounted_) return;
   const auto all = [this](auto is) {
     return std::ranges::all_of(nodes_, [&](const auto& node) { return is(*node); });
   };

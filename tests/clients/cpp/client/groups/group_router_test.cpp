@@ -17,12 +17,12 @@ constexpr ClusterId kRoutedCluster = foundingId(0x1234'5678'0000'0000);
 
 http::Response tasksAt(const std::string& worker, int version) {
   const std::string number = std::to_string(version);
-  return http::jsonResponse(R"({"kind":"tasks","version":)" + number + R"(,"workers":[{"id":")" + worker +
+  return http::jsonResponse(R"({"kind":"tasks","full":true,"cluster_id":")" + hex64(kRoutedCluster.value) +
+                            R"(","cursor":"c","version":)" + number + R"(,"workers":[{"id":")" + worker +
                             R"(","address":"h:1"}],"partitions":[
         {"partition":"acme","state":"releasing","epoch":5,"worker":")" +
                             worker + R"("},{"partition":"kept","state":"reserved","epoch":4,"worker":"x"},
-        {"partition":"gone","state":"releasing","epoch":3,"worker":"x","removed":true}]})")
-      .with("ETag", "\"" + hex64(kRoutedCluster.value) + "-" + number + "\"");
+        {"partition":"gone","state":"releasing","epoch":3,"worker":"x","removed":true}]})");
 }
 
 TEST(GroupRouters, ApplyChangesToTheMapTheyHave) {
@@ -48,9 +48,7 @@ TEST(GroupRouters, KnowTheOwnersOfTasksAndNeverGoBackToAnOlderMap) {
   const http::test::AnsweringServer first([&](const http::Request&) {
     return hasResponded.exchange(true) ? http::test::refusal(503, "no_leader") : tasksAt("new", 9);
   });
-  const http::test::AnsweringServer lagging([](const http::Request& request) {
-    return request.path.ends_with("/map") ? http::test::refusal(404, "not_found") : tasksAt("old", 8);
-  });
+  const http::test::AnsweringServer lagging([](const http::Request&) { return tasksAt("old", 8); });
   const GroupRouter router({first.address(), lagging.address()}, "tenants");
   ASSERT_TRUE(test::eventually([&] { return lagging.asked().size() >= 3; }));
   const GroupOwner owner = router.owner("acme").value_or(GroupOwner{});
@@ -60,7 +58,7 @@ TEST(GroupRouters, KnowTheOwnersOfTasksAndNeverGoBackToAnOlderMap) {
   EXPECT_FALSE(router.owner("kept"));
   EXPECT_EQ(router.partitionOf("kept"), "kept");
   EXPECT_FALSE(router.partitionOf("gone"));
-  EXPECT_EQ(lagging.asked().at(1).query, "wait=3s");
+  EXPECT_EQ(lagging.asked().at(1).query, "wait=3s&since=c");
 }
 
 TEST(GroupRouters, WaitForAGroupThatIsMissingAndThrowARefusal) {
@@ -80,9 +78,7 @@ TEST(GroupRouters, WaitForAGroupThatIsMissingAndThrowARefusal) {
 }
 
 TEST(GroupRouters, PassOverTheMapsOfAGenerationThatWasLeftBehind) {
-  const auto map = [](ClusterId cluster, std::uint64_t version) {
-    return GroupMap{cluster, version, {}, 0, {}};
-  };
+  const auto map = [](ClusterId cluster, std::uint64_t version) { return GroupMap{cluster, version, 0, {}}; };
   const ClusterId recovered = nextGeneration(kRoutedCluster, 1).value_or(ClusterId());
   EXPECT_TRUE(map(kRoutedCluster, 900).isOlderThan(map(recovered, 5)));
   EXPECT_FALSE(map(recovered, 5).isOlderThan(map(kRoutedCluster, 900)));
