@@ -4,12 +4,10 @@
 set -eu
 service=$1 file=$2
 shift 2
-# Nodes up to version 0.7 provide only CLUSTERKIT_ADDRESS.
-node=${CLUSTERKIT_LOCAL_ADDRESS:-$CLUSTERKIT_ADDRESS}
 
 render() {
   instances=$(curl --silent --show-error --fail ${CLUSTERKIT_LOCAL_AUTHORITIES:+--cacert "$CLUSTERKIT_LOCAL_AUTHORITIES"} \
-    "$node/v1/services/$service?passing=true") || exit
+    "$CLUSTERKIT_LOCAL_ADDRESS/v1/services/$service?passing=true") || exit
   # nginx refuses an upstream without a server.
   printf '%s' "$instances" | jq -r --arg name "$service" '
     [.instances[] | select(.port > 0 and (.address | test("^[A-Za-z0-9.:_-]+$")))

@@ -118,7 +118,8 @@ class HookReceivers(unittest.TestCase):
 
         accepted = upstream.read_text()
         command = [EXAMPLES / "hooks/nginx-upstream.sh", "other", upstream, "false"]
-        refused = subprocess.run(command, env={**os.environ, "CLUSTERKIT_ADDRESS": f"127.0.0.1:{cluster.http[1]}"})
+        environment = {**os.environ, "CLUSTERKIT_LOCAL_ADDRESS": f"127.0.0.1:{cluster.http[1]}"}
+        refused = subprocess.run(command, env=environment)
         self.assertEqual((refused.returncode, upstream.read_text()), (1, accepted))
 
     def test_a_recipe_is_accepted_from_a_read_only_config_map(self):

@@ -1,23 +1,14 @@
 // The partition map and the maps of groups. After the first response, only their changes are read.
-import { call, failureOf, path } from './api.js';
+import { call, path } from './api.js';
 import { queryOf } from './route.js';
 import { use } from './store.js';
-
-/**
- * Reads the changes. Behind a load balancer, an older node without that route may respond, and then the whole map is read.
- * @param {string} changes @param {string} whole @param {AbortSignal} signal
- */
-const changesOr = (changes, whole, signal) => call(changes, { signal }).catch(async (error) => {
-  if (failureOf(error).status !== 404) throw error;
-  return { ...await call(whole, { signal }), full: true };
-});
 
 /** @param {Partition} partition */
 export const numberOf = ({ id }) => Number(id.slice('partition-'.length));
 
 /** The array stays the same object until a partition changes. @returns {Resource<{ partitions: Partition[], cursor?: string }>} */
 export const partitions = () => use('map', async (signal, before) => {
-  const { cluster, cursor, full } = await changesOr(`v1/map${queryOf({ since: before?.cursor })}`, 'cluster', signal);
+  const { cluster, cursor, full } = await call(`v1/map${queryOf({ since: before?.cursor })}`, { signal });
   /** @type {Partition[]} */
   const changed = Object.values(cluster.partition_map.partitions);
   const known = full || !before ? [] : before.partitions;
@@ -37,7 +28,7 @@ function merged(known, changed, removed, key) {
 export function groupMap(name) {
   const group = path`v1/groups/${name}`;
   return use(`map ${name}`, async (signal, /** @type {GroupMap | undefined} */ before) => {
-    const update = await changesOr(`${group}/map${queryOf({ since: before?.cursor, consistency: 'local' })}`, `${group}?consistency=local`, signal);
+    const update = await call(`${group}/map${queryOf({ since: before?.cursor, consistency: 'local' })}`, { signal });
     return update.full || !before ? update : {
       ...update,
       workers: merged(before.workers, update.workers, update.removed_workers, (worker) => worker.id),

@@ -125,7 +125,7 @@ def own_server(partition: str, epoch: int, has_data: bool) -> Server:
 
 def attempt_copy(partition: str, epoch: int) -> None:
     with first_attempt(partition) as is_first:
-        copies = int(os.environ.get("CLUSTERKIT_REPLICATION_FACTOR", 1))  # Nodes before 0.7 do not pass it.
+        copies = int(os.environ["CLUSTERKIT_REPLICATION_FACTOR"])
         if copies > 1:
             raise Failure(f"replication_factor is {copies}, but a database can have only one owner: "
                           "run 'clusterkit settings replication_factor=1', and use standbys for failover")

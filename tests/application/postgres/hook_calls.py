@@ -58,7 +58,8 @@ class HookCalls(unittest.TestCase):
         return [row[0] for row in machine.sql(statements, self.name, "app")]
 
     def start(self, call, epoch, target, source=None, reason="move", hook=HOOK, variables=None, **fields):
-        fields = {"NODE": target.name, **({"SOURCE_NODE": source.name} if source else {}), **fields}
+        fields = {"NODE": target.name, "REPLICATION_FACTOR": "1",
+                  **({"SOURCE_NODE": source.name} if source else {}), **fields}
         fields |= {"EVENT_TYPE": f"partition_{call}", "EVENT_EPOCH": str(epoch), "PARTITION": self.name,
                    "TARGET": f"{target.host}:5432"}
         if source:
