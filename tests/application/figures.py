@@ -6,7 +6,7 @@ import time
 
 import redis
 
-import released_client
+import confirming_client
 from load import (Cluster, ThroughHaproxy, Writers, changes_by_restarting_daemons, grow_drain_and_deploy, kill, server,
                   wait_for)
 from servers import Connection
@@ -31,13 +31,13 @@ def rates(build):
     keys, value = [f"key-{number}" for number in range(500)], "x" * 100
     with Cluster(build, "cluster.partition_count=12", "service.kv.timeout=10s") as cluster:
         cluster.add(3)
-        fenced, released = cluster.client(), released_client.Client(cluster.seeds)
+        fenced, confirming = cluster.client(), confirming_client.Client(cluster.seeds)
         plain, primary = unsharded(cluster, 4), unsharded(cluster, 5, "--repl-diskless-sync-delay", "0")
         for number in 6, 7:
             unsharded(cluster, number, "--replicaof", *primary.address.split(":"))
         wait_for("the replicas are in sync", lambda: primary.call("SET", "k", 1) and primary.call("WAIT", 2, 100) == 2)
         contenders = {
-            "confirming the epoch": (lambda key: released.set(key, value.encode()), released.get),
+            "confirming the epoch": (lambda key: confirming.set(key, value.encode()), confirming.get),
             "fenced": (lambda key: fenced.set(key, value.encode()), fenced.get),
             "plain Redis": (lambda key: plain.call("SET", key, value), lambda key: plain.call("GET", key)),
             "two replicas and WAIT 2": (lambda key: (primary.call("SET", key, value), primary.call("WAIT", 2, 0)),

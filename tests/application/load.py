@@ -13,7 +13,7 @@ from pathlib import Path
 
 import redis
 
-import released_client
+import confirming_client
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
 sys.path[:0] = [str(EXAMPLES / name) for name in ("common", "redis", "rsync")]
@@ -61,7 +61,7 @@ class Writers(Load):
     only at a new epoch.
 
     A writer reads through other clients than it writes, so that reads use outdated maps. The third writer writes with
-    the released client, which raises no fences."""
+    the confirming client, which raises no fences."""
 
     def __init__(self, cluster, count, timeout):
         self.cluster, self.acknowledged, self.reads, self.lost, self.stale = cluster, 0, 0, set(), set()
@@ -69,7 +69,7 @@ class Writers(Load):
         self.partitions = {}
         # A client has separate routes for each thread.
         fenced, *self.readers = (cluster.client(timeout) for _ in range(3))
-        clients = [fenced, fenced, released_client.Client(cluster.seeds, timeout)]
+        clients = [fenced, fenced, confirming_client.Client(cluster.seeds, timeout)]
         super().__init__([self.writer(number, clients[number % 3]) for number in range(count)])
 
     def read(self, reader, key):
@@ -95,7 +95,7 @@ class Writers(Load):
 
     def wrong_keys(self):
         """Compares every key at all its in-sync owners. The writers must not be running."""
-        client, by_partition = released_client.Client(self.cluster.seeds), {}
+        client, by_partition = confirming_client.Client(self.cluster.seeds), {}
         for key in self.allowed:
             if key not in self.partitions:
                 self.partitions[key] = client.lookup(key, "local")["partition"]

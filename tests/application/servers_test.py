@@ -7,8 +7,8 @@ import unittest
 from contextlib import closing
 from unittest import mock
 
+import confirming_client
 import faults
-import released_client
 from load import (Cluster, FileServers, ThroughHaproxy, Writers, changes_by_restarting_daemons, grow_drain_and_deploy,
                   kill, server, wait_for)
 from client import Client, NotAdopted
@@ -112,12 +112,12 @@ class ShardedRedis(RedisTest):
         self.cluster.settle()
         self.expect(b"new")
 
-    def test_shares_keys_with_the_released_client_and_needs_no_node_for_a_request(self):
+    def test_shares_keys_with_the_confirming_client_and_needs_no_node_for_a_request(self):
         self.start()
-        released = released_client.Client(self.cluster.seeds)
-        self.assertEqual(released.get("key-1"), b"old")
-        released.set("key-1", b"released")
-        self.assertEqual(self.client.get("key-1"), b"released")
+        confirming = confirming_client.Client(self.cluster.seeds)
+        self.assertEqual(confirming.get("key-1"), b"old")
+        confirming.set("key-1", b"confirming")
+        self.assertEqual(self.client.get("key-1"), b"confirming")
         kill(*(machine.node for machine in self.cluster.machines))
         self.write(b"new")
         self.expect(b"new")

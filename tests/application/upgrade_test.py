@@ -1,6 +1,6 @@
 """upgrade_test.py OLD-BUILD NEW-BUILD: upgrades a sharded Redis whose sinks have backlogs, back and forward again.
 
-OLD-BUILD is build/release in the source tree of 0.5.0 or newer. That tree supplies the old configuration and hooks."""
+OLD-BUILD is build/release in the source tree of 0.8.0 or newer. That tree supplies the old configuration and hooks."""
 import http.server
 import json
 import shutil
@@ -11,7 +11,7 @@ import urllib.request
 from collections import defaultdict
 from pathlib import Path
 
-import released_client
+import confirming_client
 from load import DIRECT, Cluster, Writers, server, wait_for
 
 OLD, NEW = (Path(sys.argv.pop(1)).resolve() for _ in range(2))
@@ -63,7 +63,7 @@ class ReleasedCluster(Cluster):
         (self.programs / "clusterkitd").symlink_to(build / "bin/clusterkitd")
 
     def client(self, timeout=30):
-        return released_client.Client(self.seeds, timeout)
+        return confirming_client.Client(self.seeds, timeout)
 
 
 def holds_exactly_its_partitions(machine):

@@ -21,7 +21,6 @@ FAILED_CASE = re.compile(r"^(?:\[  FAILED  \] (?=\D)|FAIL: |ERROR: |--- FAIL: )(
 RAN_TO_END = re.compile(r"^(?:\[==========\] .* ran\.|Ran \d+ tests? in |FAIL$)", re.MULTILINE)
 # These commands read or write data directories and backups, so the manual says to run them with the new CLI.
 OFFLINE_COMMANDS = ["recover", "snapshot inspect", "snapshot restore", "store dump", "store inspect", "store verify"]
-RELEASES_THAT_DISCARD_NEWER_BACKUPS = ("84f50ccd", "85181fd2")
 
 
 def accepted_differences(commit: str) -> dict[str, str]:
@@ -47,9 +46,8 @@ def passes(build: Path, test: str, accepted: dict[str, str]) -> bool:
     return True
 
 
-def cli_script(commit: str, old: Path, new: Path) -> str:
-    commands = OFFLINE_COMMANDS + (["snapshot save"] if commit.startswith(RELEASES_THAT_DISCARD_NEWER_BACKUPS) else [])
-    patterns = "|".join(f'*" {command} "*' for command in commands)
+def cli_script(old: Path, new: Path) -> str:
+    patterns = "|".join(f'*" {command} "*' for command in OFFLINE_COMMANDS)
     return f"""#!/bin/bash
 case " $* " in
   " help "*|*" --help "*|*" -- "*) ;;
@@ -76,7 +74,7 @@ def main(commit: str, old: str, new: str, pattern: str = WITH_NODES) -> None:
     aside = Path(old, "released").resolve()  # From here, the old CLI still finds ../lib.
     aside.mkdir(exist_ok=True)
     script = aside / "choose-cli"
-    script.write_text(cli_script(commit, aside / "clusterkit", Path(new, "bin/clusterkit").resolve(strict=True)))
+    script.write_text(cli_script(aside / "clusterkit", Path(new, "bin/clusterkit").resolve(strict=True)))
     script.chmod(0o755)
     with replaced(Path(old, "bin/clusterkitd"), Path(new, "bin/clusterkitd"), aside), \
             replaced(Path(old, "bin/clusterkit"), script, aside):

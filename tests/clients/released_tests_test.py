@@ -6,11 +6,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
-KNOWN_CASE = "Workers.FollowAResizedGroupAsItsRouterDoes"
+KNOWN_CASE = "TestKeysStayReadableWhileNodesJoinAndStop"
 
 
 class ReleasedTests(unittest.TestCase):
-    def passes(self, script: str, commit: str = "84f50ccd") -> bool:
+    def passes(self, script: str, commit: str = "6be6c345") -> bool:
         with tempfile.TemporaryDirectory() as directory:
             old, new = Path(directory, "old"), Path(directory, "new")
             for build in (old, new):
@@ -29,19 +29,16 @@ class ReleasedTests(unittest.TestCase):
     def test_a_difference_excuses_only_its_own_case(self) -> None:
         known, end = f"echo '[  FAILED  ] {KNOWN_CASE}';", "echo '[==========] 2 tests from 1 test suite ran.'; exit 1"
         self.assertTrue(self.passes(known + end))
-        self.assertFalse(self.passes(known + end, "466b99d2"))
+        self.assertFalse(self.passes(known + end, "0123abcd"))
         self.assertFalse(self.passes(known + "echo '[  FAILED  ] Another.Case';" + end))
         self.assertFalse(self.passes(known + "exit 1"))
         self.assertFalse(self.passes(end))
 
     def test_only_offline_commands_get_the_new_cli(self) -> None:
-        for commit, command, version in (("466b99d2", "clusterkitd", "new"),
-                                         ("466b99d2", "clusterkit --json snapshot restore a b", "new"),
-                                         ("466b99d2", "clusterkit recover a", "new"),
-                                         ("466b99d2", "clusterkit kv get a", "old"),
-                                         ("466b99d2", "clusterkit snapshot save a", "old"),
-                                         ("85181fd2", "clusterkit snapshot save a", "new")):
-            self.assertTrue(self.passes(f'[ "$(bin/{command})" = {version} ]', commit), (commit, command))
+        for command, version in (("clusterkitd", "new"), ("clusterkit --json snapshot restore a b", "new"),
+                                 ("clusterkit recover a", "new"), ("clusterkit kv get a", "old"),
+                                 ("clusterkit snapshot save a", "old")):
+            self.assertTrue(self.passes(f'[ "$(bin/{command})" = {version} ]'), command)
 
 
 if __name__ == "__main__":

@@ -106,7 +106,7 @@ class Upgrade : public testing::TestWithParam<Way> {
   }
   bool canRise() { return level("newest") > level("level"); }
 
-  // Nodes 1 to `upgraded` have the new version. The old one has no such command.
+  // Nodes 1 to `upgraded` have the new version.
   void expectTooEarlyToFinish(std::size_t upgraded) {
     if (upgraded == 0 || upgraded == kNodes || !canRise()) return;
     const Finished refused = finish();

@@ -1,4 +1,4 @@
-"""The Redis example's client as released in 0.5.0, which must keep working. It confirms the epoch of each request."""
+"""A Redis client that raises no fences, and instead confirms the epoch of each request with a lookup."""
 import http.client
 import json
 import time
