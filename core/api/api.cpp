@@ -10,6 +10,7 @@
 #include "api/groups/routes.hpp"
 #include "api/page/page.hpp"
 #include "api/values/routes.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "http/common/client_headers.hpp"
 #include "http/server/origin_check.hpp"
 
@@ -21,6 +22,12 @@ constexpr std::size_t kNoContent = 256;
 
 bool takesContent(const Route& route) {
   return route.bodyLimit > 0 || route.method == Method::get || route.method == Method::del;
+}
+
+// These are the probes, the routes between nodes, and what an operator needs to watch a migration.
+bool servesWhileMigrating(const Route& route) {
+  return route.need.isNothing() || route.need.letsNodesIn() || route.pattern == "/metrics" ||
+         route.pattern == "/v1/snapshot" || route.pattern == "/v1/upgrade";
 }
 
 }  // namespace
@@ -102,6 +109,8 @@ std::variant<BodyLimit, Response> Api::admitBy(Freshness freshness, const Reques
   const Route& route = *std::get<const Route*>(found);
   requireExpectedCluster(cluster_, route, head);
   gate_.check(route, head, freshness);
+  if (const auto state = cluster_.reader.state(); isMigrating(*state) && !servesWhileMigrating(route))
+    throw RequestError(ErrorCode::notReady, migrationText(*state), Applied::no);
   if (route.method == Method::del) return BodyLimit{kMaxIgnoredBody};
   return BodyLimit{takesContent(route) ? route.bodyLimit : kNoContent, route.urgent};
 }

@@ -3,6 +3,7 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "base/json_body.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "consul/agent_handler.hpp"
 #include "consul/catalog_handler.hpp"
 #include "consul/event_handler.hpp"
@@ -101,6 +102,8 @@ std::variant<http::BodyLimit, http::Response> Api::admitBy(http::Freshness fresh
     invalid.name = kInvalidTokenError;
     throw http::RequestError(std::move(invalid));
   }
+  if (const auto state = cluster_.reader.state(); isMigrating(*state))
+    throw http::RequestError(http::ErrorCode::notReady, migrationText(*state), http::Applied::no);
   if (head.method == http::Method::del) return http::BodyLimit{http::kMaxIgnoredBody};
   return http::BodyLimit{(*route)->bodyLimit, (*route)->urgent};
 }

@@ -98,6 +98,8 @@ void Admission::join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer an
     return answerLater(std::move(answer), Failure{Status::Conflict, "join refused: " + *refusal});
   if (auto refusal = forgetfulVoterRefusal(coordinator_.membership()->members, command->node.member, duty))
     return answerLater(std::move(answer), Failure{Status::Conflict, "join refused: " + *refusal});
+  if (isMigrating(state) && state.findNode(command->node.member) == nullptr)
+    return answerLater(std::move(answer), Failure{Status::Unavailable, migrationText(state)});
   if (auto why = whyNoNewMember())
     return answerLater(std::move(answer), Failure{Status::Unavailable, *std::move(why)});
   auto candidate = std::make_shared<Candidate>();
@@ -179,7 +181,7 @@ void Admission::reached(std::shared_ptr<Candidate> candidate) {
 bool Admission::holdsBackReturn(const NodeSpec& node) {
   const ClusterState& state = coordinator_.current();
   const NodeRecord* known = state.findNode(node.member);
-  if (known == nullptr) return false;
+  if (known == nullptr || isMigrating(state)) return false;
   const std::uint64_t earlier = std::exchange(announcedBoots_[node.member], node.boot);
   const bool uncounted = earlier > known->spec.boot && earlier != node.boot;
   return uncounted || holdsBack_(node.member);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/codec/command_codec.hpp"
+#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit {
 namespace {
@@ -70,8 +71,7 @@ const NodeRecord* Announcer::recordOfThisRun() const {
 
 bool Announcer::isVoterKeyUnrecorded() const {
   const NodeRecord* record = recordOfThisRun();
-  return record != nullptr && coordinator_.current().level >= kNonVoterLevel &&
-         record->nonVoter != self_.declinesVote;
+  return record != nullptr && !isMigrating(coordinator_.current()) && record->nonVoter != self_.declinesVote;
 }
 
 void Announcer::watchVoterKey() {

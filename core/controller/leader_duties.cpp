@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/codec/event_json.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/settings/policy_options.hpp"
 
 namespace clusterkit {
@@ -167,11 +168,36 @@ void LeaderDuties::found() {
 void LeaderDuties::announce() {
   auto done = [this, term = term_](const WriteResult& result) {
     if (term_ != term) return;
-    if (result.fate == WriteResult::Fate::Applied) return inOffice();
+    if (result.fate == WriteResult::Fate::Applied) return migrate();
     retryInThisTerm(&LeaderDuties::announce);
   };
   parts_.coordinator.propose(AnnounceLeader{parts_.coordinator.self()}, {},
                              parts_.loop.now() + kProposalLimit, lifetime_.guard(done), Route::HereOnly);
+}
+
+// The controller starts only afterwards, so no lease expires and no partition moves under older rules.
+void LeaderDuties::migrate() {
+  const ClusterState& state = parts_.coordinator.current();
+  if (!isMigrating(state)) {
+    migration_.reset();
+    return inOffice();
+  }
+  if (!migration_) migration_.emplace(parts_.coordinator.self(), parts_.loop.now());
+  Migration::Step step = migration_->next(
+      state, [this](MemberId member) { return parts_.transport.isUp(member); }, parts_.loop.now());
+  if (step.successor)
+    parts_.consensus.stepDown(step.successor, lifetime_.guard([this](const CallOutcome& outcome) {
+      if (!outcome.ok()) parts_.log.debug("duty_refused", {{"reason", outcome.text}});
+    }));
+  if (!step.rise || admission_.isTakingIn()) return retryInThisTerm(&LeaderDuties::migrate);
+  auto done = [this, term = term_](const WriteResult& result) {
+    if (term_ != term) return;
+    if (!isMigrating(parts_.coordinator.current())) return migrate();
+    parts_.log.info("duty_refused", {{"reason", result.outcome.message + result.text}});
+    retryInThisTerm(&LeaderDuties::migrate);
+  };
+  parts_.coordinator.propose(*std::move(step.rise), {}, parts_.loop.now() + kProposalLimit,
+                             lifetime_.guard(done), Route::HereOnly);
 }
 
 void LeaderDuties::retryInThisTerm(void (LeaderDuties::*step)()) {
@@ -190,6 +216,7 @@ void LeaderDuties::inOffice() {
 }
 
 void LeaderDuties::leaveOffice() {
+  migration_.reset();
   controller_.onStepDown();
   news_.leaveOffice();
   leases_.reset();

@@ -11,6 +11,7 @@
 #include "controller/controller.hpp"
 #include "controller/leader_gate.hpp"
 #include "controller/members/roll_call.hpp"
+#include "controller/migration.hpp"
 #include "controller/planning/background_planner.hpp"
 #include "controller/planning/failover_planner.hpp"
 #include "controller/probes/link_survey.hpp"
@@ -80,6 +81,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void begin();
   void found();
   void announce();
+  void migrate();
   void inOffice();
   void leaveOffice();
   void retryInThisTerm(void (LeaderDuties::*step)());
@@ -129,6 +131,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   Admission admission_;
   SessionKeeper sessionKeeper_;
   ValueExpiry valueExpiry_;
+  std::optional<Migration> migration_;  // It is set instead of the office while the node migrates.
   std::optional<TermLeases> leases_;  // in office
   ProbePayload news_;
   ProbeResponder probes_;

@@ -27,7 +27,9 @@ bool needsCurrentState(const Duty& duty) {
 }  // namespace
 
 void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer respond) {
-  if (!controller_.leads()) {
+  const bool isAnnouncement =
+      std::holds_alternative<AnnounceDuty>(duty) || std::holds_alternative<JoinDuty>(duty);
+  if (!controller_.leads() && !(migration_ && isAnnouncement)) {
     parts_.loop.post([a = std::move(respond)]() mutable {
       a(Failure{Status::Unavailable, "the leader has just been elected"});
     });

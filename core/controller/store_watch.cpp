@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit {
@@ -20,6 +21,7 @@ void StoreWatch::heartbeat(std::uint64_t run) {
 }
 
 void StoreWatch::onState(const ClusterState& state, Events) {
+  if (isMigrating(state)) return;
   const StoreRecord* application = state.findStore(coordinator_.self());
   const std::uint64_t run =
       application != nullptr && applicationResponds(state, coordinator_.self()) ? application->run : 0;

@@ -58,6 +58,7 @@ std::string encodeRecord(const FolderRecord& record) {
     json.field("failed_store", record.failedStore).field("store_failure", record.storeFailure);
   if (record.changesTransport) json.flag("changes_transport", true);
   if (record.changesConsensus) json.flag("changes_consensus", true);
+  if (record.migrated) json.flag("migrated", true);
   return json.endObject().take() + "\n";
 }
 
@@ -87,6 +88,7 @@ FolderRecord decodeRecord(const JsonBody& json) {
   record.storeFailure = json.text("store_failure").value_or("");
   record.changesTransport = json.flag("changes_transport").value_or(false);
   record.changesConsensus = json.flag("changes_consensus").value_or(false);
+  record.migrated = json.flag("migrated").value_or(false);
   record.leftovers = json.texts("leftovers");
   checkNames(record);
   return record;

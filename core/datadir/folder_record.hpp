@@ -51,6 +51,8 @@ struct FolderRecord {
   bool changesTransport = false;
   // The node last ran with another consensus configured than `consensus`.
   bool changesConsensus = false;
+  // The node has applied a state that needs no migration, so no start has to look for older nodes.
+  bool migrated = false;
 
   friend bool operator==(const FolderRecord&, const FolderRecord&) = default;
 };

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "cluster/codec/event_json.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/model/restored_owners.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/replication/cluster_clock.hpp"
@@ -118,6 +119,7 @@ std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t 
   if (!node.problem.empty()) return node.problem;
   if (node.engineStopsWrites()) return node.engine->text;
   if (!state.exists()) return notYetInCluster(node);
+  if (isMigrating(state)) return migrationText(state);
   if (!membership.leader) return "no leader is known";
   if (node.storeFull && node.appliedIndex < node.commitIndex)
     return "the disk of this node is full; it receives no new writes";
@@ -160,6 +162,7 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
   if (node.stall && membership.leader && !node.engineStopsWrites())
     reasons.push_back(stallText(state, membership, node));
   if (!state.exists()) reasons.push_back(notYetInCluster(node));
+  if (isMigrating(state)) reasons.push_back(migrationText(state));
   if (!membership.leader) reasons.push_back("no leader is known" + ageText(node));
   const std::vector<std::string> news = newsOf(state, node);
   reasons.insert(reasons.end(), news.begin(), news.end());
@@ -190,7 +193,8 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
 }
 
 HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node) {
-  if (!membership.leader || node.engineStopsWrites() || node.isStalled()) return HealthStatus::Critical;
+  if (!membership.leader || isMigrating(state) || node.engineStopsWrites() || node.isStalled())
+    return HealthStatus::Critical;
   const bool slow =
       node.diskDelay > Duration() || !node.news.slowDisks.empty() || !node.news.stalledNodes.empty();
   const bool writesLack = node.storeFull || node.stall || slow || !node.news.fullDisks.empty() ||

@@ -29,6 +29,8 @@ std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::stri
     seen.peer.member = MemberId(parseHex(*node, "member"));
     seen.cluster = ClusterId(parseHex(*cluster, "id"));
     seen.clusterName = cluster->text("name").value_or("");
+    seen.level = static_cast<FeatureLevel>(cluster->number("feature_level").value_or(0));
+    seen.isMigrating = cluster->flag("migrating") == true;
     const std::string role = body.text("role").value_or("");
     seen.runsConsensus = role != "not_started" && role != "removed";
     seen.hasLeader = body.isObject("leader");
@@ -50,6 +52,15 @@ std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::stri
   } catch (const JsonError&) {
     return std::nullopt;
   }
+}
+
+std::optional<std::string> whyNotBeside(const ScannedPeer& peer) {
+  if (!peer.cluster || !peer.runsConsensus || peer.isMigrating || peer.level >= kOldestLiveLevel)
+    return std::nullopt;
+  return peer.node + " at " + peer.address + " runs the cluster at feature level " +
+         std::to_string(peer.level) +
+         ", which this version cannot join. Either stop all nodes and start them with this version, or first "
+         "upgrade them to 0.8 and run 'clusterkit upgrade finish'";
 }
 
 std::string toText(const Asker& asker) {

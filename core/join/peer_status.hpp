@@ -28,7 +28,12 @@ struct ScannedPeer {
   LogIndex commitIndex = {};
   bool leadsAlone = false;  // It is the leader, and the only voter.
   bool nonVoter = false;    // It has node.voter = false, and its consensus has voters.
+  FeatureLevel level = 0;   // This is the cluster's feature level, as far as the node has applied its log.
+  bool isMigrating = false;
 };
+
+// Returns the remedy if `peer` runs a cluster below kOldestLiveLevel, as only an older version does.
+std::optional<std::string> whyNotBeside(const ScannedPeer& peer);
 
 // Parses the body of GET /v1/status. Returns nothing if it is not the status of a node.
 std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::string_view status);

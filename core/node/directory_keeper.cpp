@@ -3,6 +3,7 @@
 #include <system_error>
 
 #include "base/exit_code.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "datadir/folder_traces.hpp"
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
@@ -85,10 +86,12 @@ void DirectoryKeeper::onState(const ClusterState& state, Events) {
     transportUnproven_ = own == nullptr || own->spec.boot != boot_;
     if (!transportUnproven_) pluginsChanged();
   }
-  if (inMemory() || (record_.member && state.topologyIndex == topologyIndex_)) return;
+  const bool hasMigrated = !record_.migrated && !isMigrating(state);
+  if (inMemory() || (record_.member && !hasMigrated && state.topologyIndex == topologyIndex_)) return;
   topologyIndex_ = state.topologyIndex;
   const FolderRecord before = record_;
   record_.member = true;
+  record_.migrated = record_.migrated || hasMigrated;
   record_.cluster = state.facts->id;
   record_.peers.clear();
   for (auto node = state.nodes.begin(); node && record_.peers.size() < kMaxPeers; ++node)

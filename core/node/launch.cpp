@@ -93,7 +93,8 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
   checkPluginSections(settings, catalog);
   if (!chosen.folder) return chosen;
   NoLog nobody;
-  refuseOlderCluster(settings, record, chosen.store, watch.log != nullptr ? *watch.log : nobody);
+  if (!watch.trialStart)
+    refuseOlderCluster(settings, record, chosen.store, watch.log != nullptr ? *watch.log : nobody);
   addFormerPlugins(settings, record, chosen, catalog, libraries, watch);
   settleStore(settings, record, chosen.store, catalog, libraries, watch);
   return chosen;

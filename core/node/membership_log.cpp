@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit {
 namespace {
@@ -57,6 +58,8 @@ void MembershipLog::onState(const ClusterState& state, Events events) {
   present_ = present_ || status_.caughtUp();
   const PersistentMap<StoreRecord> storesBefore = std::exchange(stores_, state.stores);
   if (!present_) return;
+  if (isMigrating(state) && !std::exchange(hasLoggedMigration_, true))
+    log_.warn("migrating", {{"what", migrationText(state)}});
   if (storesBefore.hash() != state.stores.hash()) tellOfStores(storesBefore, state);
   if (isSafe(state)) logRollbacks(log_, state, events);
   if (rises && std::ranges::none_of(events, isBootstrap))

@@ -21,6 +21,7 @@ class MembershipLog final : public ClusterObserver {
   const StatusTracker& status_;
   Log& log_;
   bool present_ = false;  // the past has been read
+  bool hasLoggedMigration_ = false;
   FeatureLevel level_ = 0;
   PersistentMap<StoreRecord> stores_;
 };

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/replication/coordinator.hpp"
 #include "host/ports/plugin_stack.hpp"
 
@@ -24,6 +25,7 @@ inline constexpr Duration kSwapReportLifetime = 3 * kSwapReportInterval;
 
 // Returns why this node cannot agree to any switch now, or an empty text.
 inline std::string whyNoSwitch(const Coordinator& coordinator) {
+  if (isMigrating(coordinator.current())) return migrationText(coordinator.current());
   const NodeRecord* self = coordinator.current().findNode(coordinator.self());
   if (self == nullptr || self->spec.boot != coordinator.boot()) return "it is catching up with the cluster";
   if (coordinator.storeIsFull()) return "its disk is full";

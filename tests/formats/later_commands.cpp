@@ -296,6 +296,7 @@ class LaterCommands : public CommandScript {
                                 .accessProtected = true,
                                 .checksHost = true};
     history_.add(commandOf(refused, ""));
+    runThrice(MigrateCluster{});
   }
 
   void splitAndReportInBatches() {

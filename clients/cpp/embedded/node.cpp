@@ -8,6 +8,7 @@
 #include "clients/cpp/embedded/answered.hpp"
 #include "clients/cpp/embedded/node_parts.hpp"
 #include "clients/cpp/embedded/public_view.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/model/primary_lease.hpp"
 #include "facade/cluster_health.hpp"
 #include "facade/leader_calls.hpp"
@@ -65,6 +66,7 @@ Partition Node::getPartition(std::string_view key) const {
   const Parts::Permits permits = parts_->permits();
   const auto state = parts_->node.coordinator().state();
   if (!state->exists()) throw NodeError("this node is not part of a cluster yet", 0);
+  if (isMigrating(*state)) throw NodeError(migrationText(*state), 0);
   Partition partition = publicPartition(*state, state->partitions->partitionOf(key));
   // A program that forwards to the other owners would get its request back from them.
   const std::string& self = parts_->settings.node.id;

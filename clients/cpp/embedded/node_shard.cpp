@@ -3,6 +3,7 @@
 
 #include "base/exit_code.hpp"
 #include "clients/cpp/embedded/node_parts.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
 #include "os/alarm.hpp"
 
@@ -34,6 +35,7 @@ KeyRoute Node::Parts::routeOf(std::string_view key, const KeyRoute* earlier) {
   const bool mayLead = permits().asPrimary, isOld = isStale();
   const auto state = node.coordinator().state();
   if (!state->exists()) failRoute("this node is not part of a cluster yet");
+  if (isMigrating(*state)) failRoute(migrationText(*state));
   if (isOld) failRoute("the partition map is older than maxAge: no quorum has confirmed it");
   const auto partition = earlier ? parsePartitionId(earlier->partition) : state->partitions->partitionOf(key);
   if (!partition || !state->partitions->contains(*partition))

@@ -11,6 +11,7 @@
 #include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/quota/quotas.hpp"
 #include "http/common/query.hpp"
 
@@ -79,7 +80,9 @@ void writeCluster(JsonText& json, const ClusterState& state, HealthStatus health
   json.beginObject().field("id", hex64(state.facts->id.value)).field("name", state.facts->name);
   json.field("generation", generationOf(state.facts->id));
   json.field("map_epoch", state.mapEpoch().value).field("nodes", state.nodes.size());
-  json.field("health", toString(health)).field("feature_level", state.level).endObject();
+  json.field("health", toString(health)).field("feature_level", state.level);
+  if (isMigrating(state)) json.flag("migrating", true);
+  json.endObject();
 }
 
 void writeQuotas(JsonText& json, const ClusterState& state) {

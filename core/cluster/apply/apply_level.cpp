@@ -11,7 +11,7 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   const FeatureLevel before = step.state.level;
   // The command may come twice, for example from the leader and from an operator.
   step.state.level = std::max(before, command.level);
-  if (before == 0 && step.state.level > 0) storeServicesOfNodes(step);
+  if (before < kServiceRecordLevel && step.state.level >= kServiceRecordLevel) storeServicesOfNodes(step);
   if (before < kOwnerHistoryLevel) markOwnerHistory(step, HistoryMark::Upgrade);
   if (before < kStoreLevel && tracksStores(step.state)) beginToTrackApplications(step);
   if (before < kWatchMarkLevel && step.state.level >= kWatchMarkLevel) applyBody(step, renewWatchMark());
@@ -24,6 +24,10 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   // Until now, each node has known only the deletions since the snapshot that it last loaded.
   if (before < kConsulIndexLevel && step.state.level >= kConsulIndexLevel) countConsulAsChanged(step.state);
   return {};
+}
+
+Outcome applyBody(ApplyStep& step, const MigrateCluster&) {
+  return applyBody(step, RaiseLevel{kOldestLiveLevel});
 }
 
 }  // namespace clusterkit

@@ -240,6 +240,7 @@ Outcome applyBody(ApplyStep& step, const DeleteValue& command);
 Outcome applyBody(ApplyStep& step, const SetSinkCursor& command);
 Outcome applyBody(ApplyStep& step, const RecoverCluster& command);
 Outcome applyBody(ApplyStep& step, const RaiseLevel& command);
+Outcome applyBody(ApplyStep& step, const MigrateCluster& command);
 Outcome applyBody(ApplyStep& step, const StartStore& command);
 Outcome applyBody(ApplyStep& step, const AnnounceStart& command);
 Outcome applyBody(ApplyStep& step, const AnnounceStop& command);

@@ -103,6 +103,7 @@ auto tableOf(Type<GiveUpWaiting>)
     -> Table<Varint<1, &GiveUpWaiting::partition>, Since<2, Varint<2, &GiveUpWaiting::all>>>;
 auto tableOf(Type<TransferLeadership>) -> Table<Fixed64<1, &TransferLeadership::to>>;
 auto tableOf(Type<RaiseLevel>) -> Table<Varint<1, &RaiseLevel::level>>;
+auto tableOf(Type<MigrateCluster>) -> Table<>;
 
 }  // namespace fields
 

@@ -13,6 +13,18 @@ std::string text(FeatureLevel level) { return "feature level " + std::to_string(
 
 }  // namespace
 
+std::string migrationText(const ClusterState& state) {
+  const std::string older = membersBelow(state, kMigrationLevel);
+  return "this node is migrating data of " + text(state.level) +
+         (older.empty() ? "" : "; it needs a leader, and that these nodes are upgraded or stopped: " + older);
+}
+
+bool isPartOfMigration(const CommandBody& command) {
+  return std::holds_alternative<AnnounceLeader>(command) || std::holds_alternative<AddNode>(command) ||
+         std::holds_alternative<RejoinNode>(command) || std::holds_alternative<RaiseLevel>(command) ||
+         std::holds_alternative<MigrateCluster>(command);
+}
+
 FeatureLevel commonLevel(const ClusterState& state) {
   if (state.nodes.empty()) return 0;
   FeatureLevel level = levelOf(state.nodes.first()->value->spec.version);

@@ -11,6 +11,17 @@
 
 namespace clusterkit {
 
+// Versions of this level or a later one migrate older data, and can decode MigrateCluster.
+inline constexpr FeatureLevel kMigrationLevel = 8;
+
+// Returns true while the state is that of an older release, which a node replays but does not serve.
+inline bool isMigrating(const ClusterState& state) {
+  return state.exists() && state.level < kOldestLiveLevel;
+}
+// Returns why a migrating node does not serve, and what the operator may have to do.
+std::string migrationText(const ClusterState& state);
+// Returns true for the commands that a migrating node may propose: announcements and the rise.
+bool isPartOfMigration(const CommandBody& command);
 // Returns the highest level that all members know, or 0 if there are no members.
 FeatureLevel commonLevel(const ClusterState& state);
 // Returns the highest level that this version or any member knows.

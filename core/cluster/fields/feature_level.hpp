@@ -12,6 +12,9 @@ using FeatureLevel = std::uint32_t;
 // The highest level that this version knows. It rises by one with each release that replicates something new.
 inline constexpr FeatureLevel kNewestLevel = 8;
 
+// The lowest level at which a node serves, that of 0.8. Below it, a node only replays and migrates its data.
+inline constexpr FeatureLevel kOldestLiveLevel = 7;
+
 // The lowest level that a command can raise the cluster to. Older versions have no levels.
 inline constexpr FeatureLevel kFirstLevel = 1;
 

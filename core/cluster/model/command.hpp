@@ -4,8 +4,8 @@
 // moved is refused on every node.
 //
 // Each has a name, for logs and metrics. One that older versions do not know also has `since`, the feature
-// level that it needs: CONTRIBUTING.md, "To replicate something new". Only RaiseLevel has none, for it comes
-// before its level.
+// level that it needs: CONTRIBUTING.md, "To replicate something new". RaiseLevel and MigrateCluster have
+// none, because they come before their level.
 #pragma once
 
 #include <cstdint>
@@ -63,6 +63,12 @@ struct CreateCluster {
 struct RaiseLevel {
   static constexpr std::string_view name = "raise_level";
   FeatureLevel level = 0;
+};
+
+// Raises the cluster to kOldestLiveLevel although some members last ran an older version. The leader proposes
+// it only if it cannot reach them. It is valid at every level, and no older version can decode it.
+struct MigrateCluster {
+  static constexpr std::string_view name = "migrate_cluster";
 };
 
 // A new node, a node that comes back with a new data folder, or, with a member id that is known, the same as
@@ -360,7 +366,7 @@ using CommandKinds = std::variant<
     ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary,
     SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode, AdjustClock,
     ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace, AnnounceStart, AnnounceStop, VerifyStore,
-    SetNonVoter, SetDataHooks, RetireHook, ReportCopies, SettleCopies>;
+    SetNonVoter, SetDataHooks, RetireHook, ReportCopies, SettleCopies, MigrateCluster>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

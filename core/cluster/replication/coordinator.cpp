@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/utf8.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/codec/upgrade.hpp"
 #include "cluster/replication/serving_monitor.hpp"
@@ -19,11 +20,11 @@ std::unique_ptr<const std::shared_ptr<const Membership>> shared(Membership membe
 
 // A certificate may have a name of any length.
 std::string shortened(std::string by) {
-  if (by.size() <= kMaxByBytes) return by;
-  std::size_t end = kMaxByBytes;
-  while (end > 0 && (static_cast<unsigned char>(by[end]) & 0xc0u) == 0x80u) --end;  // whole characters
-  by.resize(end);
-  return by;
+  return by.size() <= kMaxByBytes ? std::move(by) : cutUtf8(by, kMaxByBytes);
+}
+
+bool awaitsMigration(const ClusterState& state, const CommandBody& body) {
+  return isMigrating(state) && !isPartOfMigration(body);
 }
 
 }  // namespace
@@ -65,12 +66,14 @@ void Coordinator::stop() {
 
 void Coordinator::propose(CommandBody body, CommandRequest request, MonotonicTime deadline,
                           WriteHandler handler, Route route) {
-  if (notYet(current(), body)) {
+  if (awaitsMigration(current(), body) || notYet(current(), body)) {
     // The level may have risen without this node having applied that yet.
     return readBarrier(
         deadline, [this, alive = lifetime_.watch(), body = std::move(body), request = std::move(request),
                    deadline, h = std::move(handler), route](const Result<LogIndex>& barrier) mutable {
           if (alive.expired()) return h({WriteResult::Fate::NotDone, {}, Status::Unavailable, kNodeStops});
+          if (awaitsMigration(current(), body))
+            return h({WriteResult::Fate::NotDone, {}, Status::Unavailable, migrationText(current())});
           auto refusal = notYet(current(), body);
           if (!refusal) return propose(std::move(body), std::move(request), deadline, std::move(h), route);
           if (!barrier) return h({WriteResult::Fate::NotDone, {}, Status::NotLeader, barrier.failure().text});

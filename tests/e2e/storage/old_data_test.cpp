@@ -56,19 +56,9 @@ void unpack(const fs::path& archive, const TestNode& node) {
   ASSERT_EQ(unpacked.exitCode, 0) << unpacked.output;
 }
 
-// Stops the node.
-std::string formatOf(TestNode& node) {
-  EXPECT_EQ(node.stop(), 0);
+std::string formatOf(const TestNode& node) {
   const Finished facts = runToEnd({cliPath(), "--json", "store", "inspect", node.dataDir().string()});
   return text(Poco::JSON::Parser().parse(facts.output).extract<Object::Ptr>(), "format");
-}
-
-// The store takes its new format before the second of these writes at the latest.
-void finishUpgrade(const TestNode& node) {
-  const HttpAnswer finished = node.send({.method = "POST", .target = "/v1/upgrade/finish"});
-  ASSERT_EQ(finished.status, 200) << finished.body;
-  ASSERT_EQ(node.put("upgraded", "yes").status, 200);
-  ASSERT_EQ(node.send({.method = "DELETE", .target = "/v1/kv/upgraded"}).status, 200);
 }
 
 class OldData : public testing::TestWithParam<std::string> {
@@ -181,20 +171,22 @@ TEST_P(OldData, HasEveryValueWithItsVersion) {
   expectEveryValue();
 }
 
-TEST_P(OldData, KeepsItsFormatUntilTheUpgradeIsFinishedAndThenTakesTheNewest) {
-  start();
+TEST_P(OldData, IsMigratedWithoutACommandAlthoughTwoMembersAreAbsent) {
   const std::map<std::string, std::string> formats{{"902bc94", "3"},  {"cc25dd8", "4"},  {"84f50ccd", "5"},
                                                    {"85181fd2", "5"}, {"466b99d2", "5"}, {"a7a08a44", "6"},
                                                    {"bc496a68", "6"}, {"6be6c345", "6"}};
   EXPECT_EQ(formatOf(node()), formats.at(GetParam()));
   start();
+  EXPECT_EQ(text(node().json("/v1/upgrade"), "level"), std::to_string(kOldestLiveLevel));
+  EXPECT_EQ(node().stop(), 0);
+  EXPECT_EQ(formatOf(node()), "6");
+  start();
   for (const std::string old : {"node-2", "node-3"}) {
     const HttpAnswer removed = node().send({.method = "DELETE", .target = "/v1/nodes/" + old});
     ASSERT_EQ(removed.status, 200) << removed.body;
   }
-  ASSERT_NO_FATAL_FAILURE(finishUpgrade(node()));
-  EXPECT_EQ(formatOf(node()), "6");
-  start();
+  const HttpAnswer finished = node().send({.method = "POST", .target = "/v1/upgrade/finish"});
+  ASSERT_EQ(finished.status, 200) << finished.body;
   expectEveryValue();
 }
 
@@ -259,19 +251,19 @@ TEST_P(OldData, LetsEachSinkGoOnBehindItsCursor) {
 INSTANTIATE_TEST_SUITE_P(Released, OldData, testing::ValuesIn(releasedVersions()),
                          [](const auto& version) { return "Of" + version.param; });
 
-TEST(OldLookAlikes, HideNoWriteBeforeOrAfterTheUpgradeIsFinished) {
+TEST(OldLookAlikes, HideNoWriteBeforeOrAfterTheMigration) {
   TestCluster cluster;
   TestNode& node = cluster.add();
   ASSERT_NO_FATAL_FAILURE(unpack(kReleased / "cc25dd8" / "look-alike-folder.tar.gz", node));
   for (const std::string format : {"4", "6", "6"}) {
+    EXPECT_EQ(formatOf(node), format);
     const Finished verified = runToEnd({cliPath(), "store", "verify", node.dataDir().string()});
     ASSERT_EQ(verified.exitCode, 0) << verified.output;
     node.start();
     ASSERT_TRUE(eventually([&] { return node.ready(); })) << node.log();
     EXPECT_EQ(node.value("last"), "1");
     EXPECT_TRUE(node.value("filler") == std::string(450'000, '\0'));
-    if (format == "6") finishUpgrade(node);
-    EXPECT_EQ(formatOf(node), format);
+    EXPECT_EQ(node.stop(), 0);
   }
 }
 
