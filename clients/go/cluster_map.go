@@ -1,6 +1,6 @@
 package clusterkit
 
-// Who owns which key, computed from responses to GET /v1/map or GET /cluster. Pure.
+// Who owns which key, computed from responses to GET /v1/map. Pure.
 
 import (
 	"crypto/md5"

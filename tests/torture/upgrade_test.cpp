@@ -144,7 +144,7 @@ class Upgrade : public testing::TestWithParam<Way> {
     if (!code) node.kill9();
     std::string why = lastIn(node, "node_failed reason=\"");
     if (why.empty()) why = lastIn(node, "clusterkitd: ");
-    EXPECT_THAT(why, testing::ContainsRegex("[Tt]his version|cannot be used")) << "it says why";
+    EXPECT_THAT(why, testing::ContainsRegex("[Tt]his version")) << "it says why";
     std::cout << "  the old version on a folder " << which << " stops: " << why << std::endl;
     node.setDaemon(new_);
     node.start();

@@ -1,4 +1,4 @@
-"""Computes the owners of a key from responses to GET /v1/map or GET /cluster. It does no I/O."""
+"""Computes the owners of a key from responses to GET /v1/map. It does no I/O."""
 
 from __future__ import annotations
 
