@@ -20,7 +20,7 @@ constexpr std::size_t entryBytes = 256;
 // Submits n batches of one entry each and waits until the last one is durable.
 void groupCommit(benchmark::State& state) {
   const TempFolder folder;
-  StoreUnderTest store("sqlite_files", folder.path());
+  StoreUnderTest store("sqlite", folder.path());
   if (store.open().status != CK_OK) return state.SkipWithError("cannot open the store");
   const std::string bytes(entryBytes, 'x');
   std::uint64_t index = 0;
@@ -34,9 +34,9 @@ void groupCommit(benchmark::State& state) {
 }
 
 // Saves a snapshot of 64 MiB, which includes syncing it and reading it back.
-void saveSnapshot(benchmark::State& state, const char* kind) {
+void saveSnapshot(benchmark::State& state) {
   const TempFolder folder;
-  StoreUnderTest store(kind, folder.path());
+  StoreUnderTest store("sqlite", folder.path());
   if (store.open().status != CK_OK) return state.SkipWithError("cannot open the store");
   const std::string piece(33'000, 'x');  // A node writes slightly more than 32 KiB at a time.
   std::uint64_t index = 0;
@@ -77,7 +77,6 @@ void bareAppend(benchmark::State& state) { bareSync(state, Place::end); }
 BENCHMARK(groupCommit)->Arg(1)->Arg(8)->Arg(64)->Arg(256)->UseRealTime()->Unit(benchmark::kMicrosecond);
 BENCHMARK(bareOverwrite)->Arg(1)->Arg(8)->Arg(64)->Arg(256)->UseRealTime()->Unit(benchmark::kMicrosecond);
 BENCHMARK(bareAppend)->Arg(1)->Arg(8)->Arg(64)->Arg(256)->UseRealTime()->Unit(benchmark::kMicrosecond);
-BENCHMARK_CAPTURE(saveSnapshot, bare, "sqlite_files")->UseRealTime()->Unit(benchmark::kMillisecond);
-BENCHMARK_CAPTURE(saveSnapshot, database, "sqlite_databases")->UseRealTime()->Unit(benchmark::kMillisecond);
+BENCHMARK(saveSnapshot)->UseRealTime()->Unit(benchmark::kMillisecond);
 
 BENCHMARK_MAIN();

@@ -17,7 +17,6 @@ void Journal::begin() {
   saved_ = {control_, shape_};
   logChanged_ = controlChanged_ = databaseOpen_ = compacted_ = false;
   log_->begin(control_.step + 1);
-  if (log_->isInDatabase()) tables();
 }
 
 Journal::Tables& Journal::tables() {
@@ -31,7 +30,7 @@ void Journal::apply(const Batch& batch) {
     log_->add(*batch.hard);
   }
   if (batch.truncateFrom != 0) log_->truncate(batch.truncateFrom);
-  if (batch.hard || batch.truncateFrom != 0) (log_->isInDatabase() ? controlChanged_ : logChanged_) = true;
+  if (batch.hard || batch.truncateFrom != 0) logChanged_ = true;
   if (!batch.entries.empty()) {
     const std::uint64_t first = batch.entries.front().index;
     if (log_->empty() && first != log_->last() + 1) {
@@ -66,7 +65,8 @@ void Journal::install(const SnapshotRow& row, LogShape::LogAfterSnapshot log) {
 
 std::unique_ptr<LogSlice> Journal::read(std::uint64_t lo, std::uint64_t hi, std::uint64_t maxBytes) {
   if (shape_.empty() || lo < shape_.first() || lo > shape_.last() || lo >= hi) return nullptr;
-  return log_->read(lo, std::min(hi, shape_.last() + 1), maxBytes);
+  hi = std::min(hi, shape_.last() + 1);
+  return rows_ ? rows_->read(lo, hi, maxBytes) : log_->read(lo, hi, maxBytes);
 }
 
 std::optional<std::string> Journal::metaGet(std::string_view name) { return tables_->meta.get(name); }
@@ -88,7 +88,7 @@ bool Journal::commit() {
     if (shape_.end().index >= control_.repairIndex) control_.repairIndex = 0;
   }
   if (controlChanged_) tables();
-  if (logChanged_ || (changed && log_->isInDatabase())) log_->commit(databaseOpen_);
+  if (logChanged_) log_->commit(databaseOpen_);
   if (controlChanged_) writeControl();
   if (databaseOpen_) db_->commit();
   return changed;
@@ -116,13 +116,13 @@ bool Journal::checkpointIsDue(Load load) const {
   const std::uint64_t threshold =
       load == Load::idle ? options_.checkpointPages : 2 * options_.checkpointPages;
   return db_->walPages() >= std::max(threshold, checkpointNotBefore_) ||
-         (log_->hasWaste() && control_.step >= releaseNotBefore_);
+         (hasWaste() && control_.step >= releaseNotBefore_);
 }
 
 bool Journal::checkpoint() {
   try {
     db_->checkpoint();  // first, for it may be what makes room
-    if (log_->hasWaste()) releaseWaste();
+    if (hasWaste()) releaseWaste();
     checkpointNotBefore_ = releaseNotBefore_ = 0;
     return true;
   } catch (const Error& e) {
@@ -149,6 +149,7 @@ void Journal::releaseWaste() {
 
 void Journal::abandon() noexcept {
   log_.reset();
+  rows_.reset();
   tables_.reset();
   if (db_) db_->abandon();
   db_.reset();
@@ -157,6 +158,7 @@ void Journal::abandon() noexcept {
 
 void Journal::close() noexcept {
   log_.reset();
+  rows_.reset();
   tables_.reset();
   db_.reset();
   try {

@@ -3,19 +3,18 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 
 #include "batch.hpp"
 #include "high_water.hpp"
-#include "log.hpp"
+#include "log_files.hpp"
 #include "recovery.hpp"
 #include "snapshot_files.hpp"
 #include "state_tables.hpp"
 
 namespace clusterkit::sqlite {
-
-class LogFiles;
 
 struct JournalOptions {
   std::filesystem::path folder;
@@ -26,10 +25,8 @@ struct JournalOptions {
 
 class Journal {
  public:
-  // Where the log is: in the database, in files, in files with salts. Each is that of a release.
-  static constexpr int formatWithRows = 3, formatWithFiles = 4, formatWithSalts = 5;
-  // The log is as in format 5, and new snapshots are databases.
-  static constexpr int formatWithSnapshotDatabases = 6;
+  // README.md describes the formats. All in this range are read, and only the newest is written.
+  static constexpr int formatWithRows = 3, newestFormat = 6;
 
   explicit Journal(JournalOptions options);
   ~Journal();
@@ -42,8 +39,11 @@ class Journal {
     std::uint64_t format = 0;            // of the folder
     std::string copyFailed;              // why there is no copy of the damaged database; empty = there is
   };
-  // Makes the folder or recovers what is in it.
+  // Makes the folder or recovers what is in it. An older format is kept, unless the folder needs a repair.
   Opened open();
+  // Gives an older folder the newest format, in one commit. Call it between transactions, before the first
+  // one that writes. After a failure nothing is lost, but only abandon() and close() may follow.
+  void migrate();
 
   // One transaction: begin, any of these in any order, then commit or rollback.
   void begin();
@@ -68,13 +68,6 @@ class Journal {
   // A full disk is no failure here: it is tried again later. Says whether it was done.
   bool checkpoint();
 
-  // Between two transactions: gives the folder this format, if it has a lower one. All of it counts from one
-  // commit on; a failure before that leaves everything as it was.
-  void upgrade(int format);
-  // No batch is written while the log is copied out of the database, so that waits until the log is short.
-  bool upgradeIsDue(int format) const;
-  int format() const { return format_; }
-
   void close() noexcept;
   // After a failed write or sync: closes without one more attempt to write.
   void abandon() noexcept;
@@ -97,7 +90,7 @@ class Journal {
   void createTables();
   void settle(const std::filesystem::path& database);
   int checkedFormat();
-  std::unique_ptr<LogFiles> logInFiles(int format) const;
+  std::unique_ptr<LogFiles> logInFiles() const;
   Evidence collect(const HighWater::Found& found);
   void chooseSnapshot(Evidence& evidence);
   std::string copyDamaged();
@@ -105,9 +98,9 @@ class Journal {
   Tables& tables();  // in the database's transaction
   void writeControl();
   void releaseWaste();
-  void moveLogToFiles(int format);
-  void upgradeInPlace(int format);
-  void commitFormat(int format);
+  bool hasWaste() const { return format_ == newestFormat && log_->hasWaste(); }
+  void commitInNewestFormat(const std::function<void()>& change);
+  void copyRowsToFiles();
   std::filesystem::path databasePath() const { return options_.folder / "store.db"; }
   std::filesystem::path markPath() const { return options_.folder / "high-water"; }
   [[noreturn]] void refuse(const std::string& why) const;
@@ -119,8 +112,9 @@ class Journal {
   bool markSynced_ = true;
   std::unique_ptr<Database> db_;
   std::unique_ptr<Tables> tables_;
-  std::unique_ptr<Log> log_;
-  int format_ = formatWithRows;
+  std::unique_ptr<LogFiles> log_;
+  std::unique_ptr<LogTable> rows_;  // In format 3, this holds the log, and log_ is unused.
+  int format_ = newestFormat;
 
   Control control_;  // its step is that of the last transaction, whether the row was rewritten for it or not
   LogShape shape_;

@@ -77,7 +77,7 @@ Journal::Opened Journal::recover() {
   control_.hard = opened.verdict.hard;
   control_.step = opened.verdict.step;
   // Behind a damaged header no frame is found, and only the mark tells that there are some.
-  const bool hidden = !log_->isInDatabase() && opened.verdict.endsBeforeMark;
+  const bool hidden = !rows_ && opened.verdict.endsBeforeMark;
   if (evidence.damagedFrom != 0 || hidden) opened.copyFailed = copyDamaged();
   if (opened.verdict.repairing()) repair(evidence, opened.verdict);
   opened.snapshots = tables_->snapshots.all().rows;
@@ -114,7 +114,7 @@ void Journal::openDatabase(HighWater::Found& found) {
   db_->setPragma("locking_mode", "EXCLUSIVE", "exclusive");  // first of all: no shared memory file then
   const bool empty = db_->number("SELECT count(*) FROM sqlite_schema") == 0;
   const bool isNew = empty && db_->number("PRAGMA user_version") == 0;
-  format_ = isNew ? formatWithRows : checkedFormat();
+  format_ = isNew ? newestFormat : checkedFormat();
   db_->setPragma("journal_mode", "WAL", "wal");
   db_->setPragma("synchronous", options_.synchronous, options_.synchronous == "full" ? "2" : "1");
   db_->setPragma("secure_delete", "OFF", "0");  // Debian's default would write every deleted page once more
@@ -123,6 +123,7 @@ void Journal::openDatabase(HighWater::Found& found) {
   db_->setPragma("trusted_schema", "OFF", "0");
   if (empty) {
     if (used) refuse("the database is empty, but the high-water mark says that it was not");
+    if (!found.existed) refuse("the database is empty, and the high-water mark is gone");
     createTables();
   }
   if (db_->text("SELECT group_concat(sql,';') FROM (SELECT sql FROM sqlite_schema ORDER BY name)") !=
@@ -130,10 +131,8 @@ void Journal::openDatabase(HighWater::Found& found) {
     refuse("the database's tables are not this store's");
   if (const std::string verdict = db_->text("PRAGMA quick_check(1)"); verdict != "ok")
     refuse("the database is damaged: " + verdict);
-  if (format_ >= formatWithFiles)
-    log_ = logInFiles(format_);
-  else
-    log_ = std::make_unique<LogTable>(*db_);
+  log_ = logInFiles();
+  if (format_ == formatWithRows) rows_ = std::make_unique<LogTable>(*db_);
   syncFolder(options_.folder);
 }
 
@@ -149,13 +148,11 @@ void Journal::settle(const std::filesystem::path& database) {
   }
 }
 
-std::unique_ptr<LogFiles> Journal::logInFiles(int format) const {
+std::unique_ptr<LogFiles> Journal::logInFiles() const {
   const bool always = options_.synchronous == "full";
-  auto files = std::make_unique<LogFiles>(options_.folder / "log",
-                                          always ? LogFiles::Sync::Always : LogFiles::Sync::Never,
-                                          options_.segmentBytes);
-  if (format >= formatWithSalts) files->startSalting();
-  return files;
+  return std::make_unique<LogFiles>(options_.folder / "log",
+                                    always ? LogFiles::Sync::Always : LogFiles::Sync::Never,
+                                    options_.segmentBytes);
 }
 
 int Journal::checkedFormat() {
@@ -163,23 +160,26 @@ int Journal::checkedFormat() {
   if (id != applicationId) refuse("store.db is not a ClusterKit store");
   const std::int64_t found = db_->number("PRAGMA user_version");
   if (found < 1) refuse("the format of the data is not readable");
-  if (found >= formatWithRows && found <= formatWithSnapshotDatabases) return static_cast<int>(found);
+  if (found >= formatWithRows && found <= newestFormat) return static_cast<int>(found);
   const std::string which = options_.folder.string() + " has format " + std::to_string(found) +
                             "; this version reads format " + std::to_string(formatWithRows) + " to " +
-                            std::to_string(formatWithSnapshotDatabases);
-  throw Error(CK_INVALID, found > formatWithSnapshotDatabases
-                              ? which + ". Use the newer version that wrote it"
-                              : which +
-                                    ", the first released. Use the build that wrote it, "
-                                    "or move the directory aside and join as a new member");
+                            std::to_string(newestFormat);
+  throw Error(CK_INVALID, found > newestFormat ? which + ". Use the newer version that wrote it"
+                                               : which +
+                                                     ", the first released. Use the build that wrote it, "
+                                                     "or move the directory aside and join as a new member");
 }
 
 void Journal::createTables() {
+  const std::unique_ptr<LogFiles> log = logInFiles();
+  log->create(0, 0);
+  Control first;
+  first.base = log->base();
   db_->begin();
   db_->run(allSchemas());
   db_->run("PRAGMA application_id=" + std::to_string(applicationId));
-  db_->run("PRAGMA user_version=" + std::to_string(formatWithRows));
-  ControlTable(*db_).insert(Control{});
+  db_->run("PRAGMA user_version=" + std::to_string(newestFormat));
+  ControlTable(*db_).insert(first);
   db_->commit();
   db_->checkpoint();  // so that no damage to the WAL can take the tables away
 }
@@ -192,7 +192,7 @@ Evidence Journal::collect(const HighWater::Found& found) {
   if (tables_->meta.sum() != control->metaSum) refuse("a named value is damaged or missing");
   control_ = *control;
 
-  const Log::Scan scan = log_->scan(control->base, control->step);
+  const LogScan scan = rows_ ? rows_->scan(control->base) : log_->scan(control->base, control->step);
   Evidence e;
   e.mark = found.mark;
   e.control = *control;
@@ -202,11 +202,11 @@ Evidence Journal::collect(const HighWater::Found& found) {
     e.hardStep = scan.hardStep;
   }
   // Entries that were replaced later are back, and the database may speak of those that came instead.
-  if (!log_->isInDatabase() && scan.damagedFrom != 0)
+  if (!rows_ && scan.damagedFrom != 0)
     e.commitOfLog =
         control->step <= scan.lastStep ? std::max(scan.commit, control->hard.commit) : scan.commit;
   // A log in files tells itself where it was cut since.
-  if (!log_->isInDatabase() && scan.lastStep > control->step) e.control.lastIndex = 0;
+  if (!rows_ && scan.lastStep > control->step) e.control.lastIndex = 0;
   e.shape = scan.shape;
   e.highestStep = scan.highestStep;
   e.lastStep = scan.lastStep;
@@ -260,21 +260,18 @@ std::string Journal::copyDamaged() {
   }
 }
 
-// Leaves a whole, shorter store behind that knows how far it has to be repaired.
+// Leaves a whole, shorter store behind that knows how far it has to be repaired. A migration drops the damaged
+// rows too, so it must be in the same commit.
 void Journal::repair(const Evidence& e, const Verdict& verdict) {
-  begin();
-  if (shape_.empty()) {
-    log_->clear(shape_.snapshot().index);
-    logChanged_ = true;
-  } else {
-    log_->removeDamaged();
-  }
-  if (e.snapshotLost) tables().snapshots.keepUpto(shape_.snapshot().index);
-  control_.snapshotIndex = shape_.snapshot().index;
-  control_.repairIndex = verdict.highWater;
-  controlChanged_ = true;
-  commit();
-  checkpoint();  // so that the next damage to the WAL does not take away how far
+  commitInNewestFormat([&] {
+    if (shape_.empty()) {
+      log_->clear(shape_.snapshot().index);
+      logChanged_ = true;
+    }
+    if (e.snapshotLost) tables().snapshots.keepUpto(shape_.snapshot().index);
+    control_.snapshotIndex = shape_.snapshot().index;
+    control_.repairIndex = verdict.highWater;
+  });
 }
 
 }  // namespace clusterkit::sqlite

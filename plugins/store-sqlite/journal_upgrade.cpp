@@ -1,90 +1,56 @@
-// Upgrades a data directory to a newer format. The change takes effect when the database commits
-// `user_version`.
+// Migrates a data directory to the newest format. The change takes effect when the database commits
+// `user_version`. Only format 3 needs a copy: each segment's header says whether it has a salt, and each
+// snapshot's name says which form it has.
+#include <format>
+
 #include "journal.hpp"
-#include "log_files.hpp"
 
 namespace clusterkit::sqlite {
 
-namespace {
+void Journal::migrate() {
+  if (format_ != newestFormat) commitInNewestFormat([] {});
+}
 
-constexpr std::uint64_t copiedAtOnce = 4 << 20;
-constexpr std::uint64_t fewEntries = 2000;
-
-// The copy has no effect until the database refers to it, so it may take many commits.
-void copyLog(Log& from, LogFiles& to, std::uint64_t step) {
-  to.begin(step);
-  to.clear(from.base().index);
-  for (std::uint64_t next = from.base().index + 1; next <= from.last();) {
-    const std::unique_ptr<LogSlice> slice = from.read(next, from.last() + 1, copiedAtOnce);
-    std::vector<ck_log_entry>& entries = slice->entries;
-    next += entries.size();
-    std::string records = roomFor(entries);
-    for (ck_log_entry& entry : entries) entry = addRecord(records, entry);
-    to.append(entries);
-    to.commit(false);
-    to.begin(step);
+// Commits `change` and the control row, together with the migration if the directory needs one.
+void Journal::commitInNewestFormat(const std::function<void()>& change) {
+  try {
+    if (rows_) copyRowsToFiles();
+    begin();
+    tables();
+    change();
+    if (format_ != newestFormat)
+      db_->run(std::format("DELETE FROM log; PRAGMA user_version={}", newestFormat));
+    controlChanged_ = true;
+    commit();
+  } catch (const Error& e) {
+    // After any failure but a full disk, the database may refer to the copy at the next start.
+    if (e.status() != CK_NO_SPACE || format_ == newestFormat) throw;
+    log_.reset();
+    std::error_code ignored;  // The next attempt removes what remains.
+    if (rows_) std::filesystem::remove_all(options_.folder / "log", ignored);
+    throw Error(
+        CK_NO_SPACE,
+        std::format("no space to migrate the data from format {} to {}. Free some{}, and start again: {}",
+                    format_, newestFormat, rows_ ? " for a copy of the log" : "", e.what()),
+        e.osErrno());
   }
-  to.commit(false);
-}
-
-}  // namespace
-
-bool Journal::upgradeIsDue(int format) const {
-  if (format <= format_) return false;
-  return !log_->isInDatabase() || compacted_ || log_->last() - log_->base().index <= fewEntries;
-}
-
-void Journal::upgrade(int format) {
-  if (format <= format_) return;
-  log_->isInDatabase() ? moveLogToFiles(format) : upgradeInPlace(format);
+  rows_.reset();
+  format_ = newestFormat;
   checkpoint();  // After this, damage to the WAL cannot undo the change.
 }
 
-void Journal::moveLogToFiles(int format) {
-  std::unique_ptr<LogFiles> files = logInFiles(format);
-  std::unique_ptr<Log> rows;
-  begin();
-  try {
-    files->create();
-    copyLog(*log_, *files, control_.step + 1);
-    log_->clear(log_->base().index);
-    rows = std::exchange(log_, std::move(files));
-    commitFormat(format);
-  } catch (const Error& e) {
-    if (rows) log_ = std::move(rows);
-    rollback();
-    files.reset();
-    // After any failure but a full disk, the database may refer to the files at the next start.
-    std::error_code ignored;
-    if (e.status() == CK_NO_SPACE) std::filesystem::remove_all(options_.folder / "log", ignored);
-    throw;
+// The copy has no effect until the database refers to it, so it may take many commits.
+void Journal::copyRowsToFiles() {
+  constexpr std::uint64_t copiedAtOnce = 4 << 20;
+  const std::uint64_t step = control_.step + 1;
+  log_->create(control_.base.index, step);
+  while (const std::unique_ptr<LogSlice> slice = read(log_->last() + 1, shape_.last() + 1, copiedAtOnce)) {
+    std::string records = roomFor(slice->entries);
+    for (ck_log_entry& entry : slice->entries) entry = addRecord(records, entry);
+    log_->begin(step);
+    log_->append(slice->entries);
+    log_->commit(false);
   }
-}
-
-// Nothing is copied. Each header says whether its segment has a salt, and compactions remove the unsalted
-// ones. Each snapshot's name says which form it has.
-void Journal::upgradeInPlace(int format) {
-  auto& files = static_cast<LogFiles&>(*log_);
-  const bool unsalted = format_ < formatWithSalts;
-  // Without a reserved file, a full disk would stop the next write, although the current segment has space
-  // for it.
-  if (unsalted) files.reserveSegment();
-  begin();
-  try {
-    commitFormat(format);
-  } catch (...) {
-    rollback();
-    throw;
-  }
-  if (unsalted) files.startSalting();
-}
-
-void Journal::commitFormat(int format) {
-  tables();
-  db_->run("PRAGMA user_version=" + std::to_string(format));
-  controlChanged_ = true;
-  commit();
-  format_ = format;
 }
 
 }  // namespace clusterkit::sqlite

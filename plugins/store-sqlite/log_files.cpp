@@ -32,12 +32,15 @@ void syncForGood(File& file) {
 LogFiles::LogFiles(std::filesystem::path directory, Sync sync, std::uint64_t segmentBytes)
     : directory_(std::move(directory)), sync_(sync), segmentBytes_(segmentBytes) {}
 
-void LogFiles::create() {
+void LogFiles::create(std::uint64_t base, std::uint64_t step) {
   std::error_code failure;
   std::filesystem::remove_all(directory_, failure);
   if (failure)
     throw Error(CK_IO, "cannot remove " + directory_.string() + ": " + failure.message(), failure.value());
   makeFolder(directory_);
+  begin(step);
+  clear(base);
+  commit(false);
 }
 
 void LogFiles::begin(std::uint64_t step) {
@@ -98,9 +101,10 @@ void LogFiles::cut(std::uint64_t from) {
   extents_.push_back(std::move(first));
 }
 
-// Returns whether the current segment can take a frame of `space` bytes.
+// Returns whether the current segment can take a frame of `space` bytes. A segment of format 4, which has no
+// salt, is never continued.
 bool LogFiles::takes(std::uint64_t space) const {
-  if (live_.empty() || (salting_ && live_.back()->use.salt == 0)) return false;
+  if (live_.empty() || live_.back()->use.salt == 0) return false;
   return end_.position + space <= live_.back()->size;
 }
 
@@ -130,7 +134,7 @@ void LogFiles::addToSegment(Frame frame, std::string_view body) {
 
 void LogFiles::enterSegment(std::uint64_t space) {
   Frame header;
-  header.first = salting_ ? drawSalt() : 0;
+  header.first = drawSalt();
   SegmentPtr next = freeSegment(spaceOf(0) + space);
   next->use = {++lastNumber_, header.first};
   live_.push_back(std::move(next));

@@ -4,10 +4,14 @@
 // The newest commit names the segments that are in use (log_frames.hpp). A segment is reused only after a
 // commit that no longer names it. That commit is written only when the database is durable without the
 // segment.
+//
+// The log changes in transactions: begin(), any changes in any order, then commit() or rollback(). It is for
+// one thread at a time. Failures throw clusterkit::Error.
 #pragma once
 
 #include <future>
 #include <set>
+#include <span>
 
 #include "log.hpp"
 #include "log_frames.hpp"
@@ -16,37 +20,48 @@
 namespace clusterkit::sqlite {
 
 // Call scan() or create() first. A short-lived thread (`ck-segment`) creates the next segment in advance.
-class LogFiles final : public Log {
+class LogFiles {
  public:
   enum class Sync : std::uint8_t { Always, Never };
 
   LogFiles(std::filesystem::path directory, Sync sync, std::uint64_t segmentBytes = Segment::usualSize);
-  // Deletes and recreates the directory, for a log that has no files yet.
-  void create();
-  // Sends all later writes to segments with a salt, which format 4 does not support.
-  void startSalting() { salting_ = true; }
-  // Ensures that a file for the next segment exists. Call it between transactions.
-  void reserveSegment();
+  // Replaces the directory with one that holds a durable, empty log after the index `base`.
+  void create(std::uint64_t base, std::uint64_t step);
+  // Reads and verifies the log when the store is opened. `base` and `step` are the values from the database.
+  // Later writes overwrite a damaged part.
+  LogScan scan(LogBase base, std::uint64_t step);
+  // Copies what the scan found damaged to a place where an operator can inspect it.
+  void keepDamaged();
 
-  bool isInDatabase() const override { return false; }
-  Scan scan(LogBase base, std::uint64_t step) override;
-  void keepDamaged() override;
-  void removeDamaged() override {}  // Later writes overwrite the damaged part.
+  void begin(std::uint64_t step);
+  void add(const ck_hard_state& hard);
+  // Appends entries that continue the log. Consecutive calls of addRecord() must have made them.
+  void append(std::span<const ck_log_entry> entries);
+  // Removes the entries from index `from` on.
+  void truncate(std::uint64_t from);
+  // Raises the base to `upto`. The entries at and below the base become waste.
+  void compact(std::uint64_t upto);
+  // Empties the log. The next entry will have the index `index` + 1.
+  void clear(std::uint64_t index);
+  // Makes the transaction durable. With `withDatabase` it counts only after the database's own commit, which
+  // must follow.
+  void commit(bool withDatabase);
+  // Undoes the transaction. This also works after commit(), when the database's commit has failed.
+  void rollback();
 
-  void begin(std::uint64_t step) override;
-  void add(const ck_hard_state& hard) override;
-  void append(std::span<const ck_log_entry> entries) override;
-  void truncate(std::uint64_t from) override;
-  void compact(std::uint64_t upto) override;
-  void clear(std::uint64_t index) override;
-  void commit(bool withDatabase) override;
-  void rollback() override;
-  bool hasWaste() const override { return live_.size() > 1 && oldestNeeded() != live_.front(); }
-  void release(std::uint64_t step) override;
-  std::unique_ptr<LogSlice> read(std::uint64_t lo, std::uint64_t hi, std::uint64_t maxBytes) override;
+  // Returns whether release() would free space.
+  bool hasWaste() const { return live_.size() > 1 && oldestNeeded() != live_.front(); }
+  // Lets the space of waste be reused. The database must have recorded the current state of the log, and must
+  // not need its WAL for that. Call it between transactions; `step` is the last one.
+  void release(std::uint64_t step);
 
-  LogBase base() const override { return {end_.base, end_.chain}; }
-  std::uint64_t last() const override { return end_.last; }
+  // Reads the entries in [lo, hi), including those of the open transaction: at least one, and more up to
+  // `maxBytes`. Throws Error(CK_CORRUPT) if one is missing or damaged.
+  std::unique_ptr<LogSlice> read(std::uint64_t lo, std::uint64_t hi, std::uint64_t maxBytes);
+
+  LogBase base() const { return {end_.base, end_.chain}; }
+  std::uint64_t last() const { return end_.last; }  // Equals base().index if the log is empty.
+  bool empty() const { return end_.last == end_.base; }
 
  private:
   using SegmentPtr = std::shared_ptr<Segment>;
@@ -88,7 +103,6 @@ class LogFiles final : public Log {
   const std::filesystem::path directory_;
   const Sync sync_;
   const std::uint64_t segmentBytes_;
-  bool salting_ = false;
   std::vector<SegmentPtr> live_, free_;  // oldest first
   std::future<SegmentPtr> spare_;        // The segment that is being created in advance.
   std::uint64_t lastNumber_ = 0, lastPath_ = 0;

@@ -67,13 +67,6 @@ void LogFiles::prepareSpare() {
   }
 }
 
-void LogFiles::reserveSegment() {
-  if (!free_.empty()) return;
-  SegmentPtr segment = freeSegment(0);
-  giveFile(*segment);
-  free_.push_back(std::move(segment));
-}
-
 void LogFiles::removeExcess() {
   while (!free_.empty() && bytesIn(live_) + bytesIn(free_) > kMaxSegmentsBytes) {
     removeFile(free_.back()->file.path());

@@ -12,10 +12,6 @@ namespace {
 
 constexpr std::string_view prefix = "segment-";
 
-// One start skips at most this many segment numbers, so that a stored value that looks like a frame cannot
-// exhaust them.
-constexpr std::uint64_t kMaxSkippedNumbers = std::uint64_t{1} << 32;
-
 // The number in "segment-7"; 0 for other names.
 std::uint64_t parseSegmentNumber(const std::string& name) {
   std::uint64_t number = 0;
@@ -46,7 +42,7 @@ class LogFiles::Replay {
   // Adds the highest index, step and hard state of the lost frames to `scan`, and marks their files as
   // suspect.
   void addLost();
-  Scan scan;
+  LogScan scan;
 
  private:
   struct Found {
@@ -58,7 +54,6 @@ class LogFiles::Replay {
   };
 
   void readSegment(const std::filesystem::path& path);
-  std::uint64_t lastNumber() const;
   const Found* oldest() const;
   const Found* next();
   bool continuesAt(std::uint64_t before);
@@ -70,8 +65,7 @@ class LogFiles::Replay {
 
   LogFiles& log_;
   const std::uint64_t recordedCommit_, databaseStep_;
-  std::vector<Found> found_;         // by number
-  std::set<std::uint64_t> claimed_;  // All stamps found, including false ones inside values.
+  std::vector<Found> found_;  // by number
   const Found* current_ = nullptr;
   std::uint64_t position_ = 0, chain_ = 0;  // The offset after the last frame read, and its checksum.
   Transaction open_;
@@ -89,7 +83,7 @@ void LogFiles::Replay::readSegments() {
   syncFolder(log_.directory_);  // A process may have been killed before the name of its new file was durable.
   std::sort(found_.begin(), found_.end(),
             [](const Found& a, const Found& b) { return a.segment->use.number < b.segment->use.number; });
-  log_.lastNumber_ = lastNumber();
+  log_.lastNumber_ = found_.empty() ? 0 : found_.back().segment->use.number;
 }
 
 void LogFiles::Replay::readSegment(const std::filesystem::path& path) {
@@ -97,7 +91,6 @@ void LogFiles::Replay::readSegment(const std::filesystem::path& path) {
   segment->file.sync();  // see Journal::settle()
   segment->file.dropCached();
   const std::string bytes = segment->file.read(0, segment->size);
-  if (!log_.salting_) claimed_.merge(stampsClaimedIn(bytes));
   if (std::vector<Frame> frames = framesOf(bytes); !frames.empty()) {
     segment->use = useOf(frames.front());
     found_.push_back({std::move(segment), std::move(frames)});
@@ -107,14 +100,6 @@ void LogFiles::Replay::readSegment(const std::filesystem::path& path) {
     if (bytes.find_first_not_of('\0') != std::string::npos) log_.suspects_.insert(path);
     log_.free_.push_back(std::move(segment));
   }
-}
-
-// A torn write may have left frames without their header. A data directory of format 4 can be downgraded to
-// version 0.2.0, which treats such frames as a use of their file. So their number must not be assigned again.
-std::uint64_t LogFiles::Replay::lastNumber() const {
-  const std::uint64_t known = found_.empty() ? 0 : found_.back().segment->use.number;
-  const auto beyond = claimed_.upper_bound(known + kMaxSkippedNumbers);
-  return beyond == claimed_.begin() ? known : std::max(known, *std::prev(beyond));
 }
 
 // Returns the oldest segment in use. The number that commits name never decreases, so the highest one is
@@ -245,12 +230,12 @@ void LogFiles::Replay::addLost() {
 // Keeps the entries that continue `base` without a gap, and drops everything from the first damage on
 // (README.md, "What damage is found, and what is done"). It reports damage only if committed data is lost,
 // and not for an incomplete newest transaction, which was never reported as durable.
-Log::Scan LogFiles::scan(LogBase base, std::uint64_t step) {
+LogScan LogFiles::scan(LogBase base, std::uint64_t step) {
   makeFolder(directory_);
   Replay replay(*this, base.chain, step);
   replay.readSegments();
   replay.run();
-  Scan& scan = replay.scan;
+  LogScan& scan = replay.scan;
   scan.highestStep = scan.lastStep;
 
   // A compaction only moves the base, so the segments may still have entries up to it.

@@ -81,11 +81,4 @@ std::vector<Frame> framesOf(std::string_view segment) {
   return frames;
 }
 
-std::set<std::uint64_t> stampsClaimedIn(std::string_view segment) {
-  std::set<std::uint64_t> stamps;
-  for (std::uint64_t at = 0; const auto head = headAt(segment, at); at += sizeof(Frame))
-    if (head->offset == at) stamps.insert(head->stamp);
-  return stamps;
-}
-
 }  // namespace clusterkit::sqlite

@@ -9,7 +9,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -61,8 +60,5 @@ std::optional<Frame> parseFrame(std::string_view bytes, std::uint64_t offset);
 // Returns the header of a segment and the intact frames of that use, in order; none without an intact header.
 // Without a salt, the list ends where damage hides the beginning of the next frame.
 std::vector<Frame> framesOf(std::string_view segment);
-// Returns the stamps of everything that looks like a head. A stored value can look like one, so a stamp
-// proves nothing.
-std::set<std::uint64_t> stampsClaimedIn(std::string_view segment);
 
 }  // namespace clusterkit::sqlite

@@ -100,10 +100,9 @@ void SnapshotFolder::keepOnly(const std::vector<SnapshotRow>& rows) const {
 }
 
 IncomingSnapshot::IncomingSnapshot(const SnapshotFolder& folder, std::uint64_t handle,
-                                   const ck_snap_meta& announced, SnapshotForm form)
+                                   const ck_snap_meta& announced)
     : folder_(folder),
       path_(folder.incomingFile(handle)),
-      form_(form),
       row_{announced.index, announced.term, 0, 0, std::string(view(announced.config))},
       announcedSize_(announced.total_size),
       announcedChecksum_(announced.checksum) {}
@@ -132,11 +131,11 @@ void IncomingSnapshot::guarded(F&& work) {
 void IncomingSnapshot::openFile() {
   if (file_.isOpen()) return;
   file_ = File(path_, File::Mode::createOrTruncate);
-  if (form_ == SnapshotForm::database) database_.emplace(path_);
+  database_.emplace(path_);
 }
 
 void IncomingSnapshot::verify() const try {
-  const SnapshotReader verified(path_, form_, row_);
+  const SnapshotReader verified(path_, SnapshotForm::database, row_);
 } catch (const Error& e) {
   if (e.status() != CK_CORRUPT) throw;
   throw Error(CK_IO, "the disk does not give back what was written to " + path_.string());
@@ -145,7 +144,7 @@ void IncomingSnapshot::verify() const try {
 void IncomingSnapshot::write(std::string_view chunk) {
   guarded([&] {
     openFile();
-    database_ ? database_->append(chunk) : file_.write(row_.size, chunk);
+    database_->append(chunk);
     row_.checksum = checksumWith(row_.checksum, chunk);
     row_.size += chunk.size();
     unsynced_ += chunk.size();
@@ -164,12 +163,12 @@ const SnapshotRow& IncomingSnapshot::finish() {
                                   std::to_string(announcedSize_));
     if (announcedChecksum_ != 0 && announcedChecksum_ != row_.checksum)
       throw Error(CK_CORRUPT, "the snapshot's checksum is not the announced one");
-    if (database_) database_->finish(row_);
+    database_->finish(row_);
     database_.reset();
     file_.sync();
     file_.dropCached();
     verify();
-    renameFile(path_, folder_.fileOf(row_, form_));
+    renameFile(path_, folder_.fileOf(row_, SnapshotForm::database));
     file_.close();
     syncFolder(folder_.path());
   });

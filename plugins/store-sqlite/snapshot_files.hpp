@@ -14,7 +14,8 @@
 
 namespace clusterkit::sqlite {
 
-// "<index>-<term>.snap" in hex holds the bare bytes, and "<index>-<term>.db" is a SQLite database.
+// "<index>-<term>.db" in hex is a SQLite database. "<index>-<term>.snap" holds the bare bytes, as the formats
+// before 6 wrote them, and is only read.
 enum class SnapshotForm { bare, database };
 
 // This reads a snapshot of either form, on one thread at a time.
@@ -57,8 +58,7 @@ class SnapshotFolder {
 // A snapshot on its way in. One thread at a time. Its unfinished file goes away with it.
 class IncomingSnapshot {
  public:
-  IncomingSnapshot(const SnapshotFolder& folder, std::uint64_t handle, const ck_snap_meta& announced,
-                   SnapshotForm form);
+  IncomingSnapshot(const SnapshotFolder& folder, std::uint64_t handle, const ck_snap_meta& announced);
   IncomingSnapshot(const IncomingSnapshot&) = delete;
   IncomingSnapshot& operator=(const IncomingSnapshot&) = delete;
   ~IncomingSnapshot();
@@ -79,7 +79,6 @@ class IncomingSnapshot {
 
   const SnapshotFolder folder_;
   const std::filesystem::path path_;
-  const SnapshotForm form_;
   SnapshotRow row_;
   const std::uint64_t announcedSize_, announcedChecksum_;
   File file_;

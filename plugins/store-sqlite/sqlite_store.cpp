@@ -166,28 +166,13 @@ void SqliteStore::listNames(ck_token token) {
   if (!refusedAsClosed(token)) writer_->push(ReadMeta{std::nullopt, token});
 }
 
-// Versions of level 0 read only a log in the database, those of level 1 no salts, and those below level 5
-// only bare snapshots.
-void SqliteStore::levelReached(std::uint64_t level) {
-  if (state_ != State::open || level == 0) return;
-  writer_->allowFormat(level == 1  ? Journal::formatWithFiles
-                       : level < 5 ? Journal::formatWithSalts
-                                   : Journal::formatWithSnapshotDatabases);
-}
-
 const void* SqliteStore::extension(const char* wanted) {
-  static constexpr ck_store_upgrade_1 table{
-      sizeof(ck_store_upgrade_1), 0, [](void* self, std::uint64_t level) noexcept {
-        sdk::guardedVoid<sdk::AfterThrow::poison, SqliteStore>(
-            self, [&](SqliteStore& store) { store.levelReached(level); });
-      }};
   static constexpr ck_store_names_1 names{
       sizeof(ck_store_names_1), 0, [](void* self, ck_token token) noexcept {
         sdk::guardedAsync<sdk::AfterThrow::poison, SqliteStore>(
             self, token, [&](SqliteStore& store) { store.listNames(token); });
       }};
-  if (std::string_view(wanted) == CK_STORE_NAMES) return &names;
-  return std::string_view(wanted) == CK_STORE_UPGRADE ? &table : nullptr;
+  return std::string_view(wanted) == CK_STORE_NAMES ? &names : nullptr;
 }
 
 void SqliteStore::stop(ck_token token) {

@@ -17,7 +17,7 @@ namespace clusterkit::sqlite {
 class SqliteStore : public Store {
  public:
   static const ck_option options[];
-  static const void* extension(const char* wanted);  // clusterkit.store.upgrade/1, clusterkit.store.names/1
+  static const void* extension(const char* wanted);  // clusterkit.store.names/1
 
   explicit SqliteStore(const Setup& setup);
   ~SqliteStore() override;
@@ -35,7 +35,6 @@ class SqliteStore : public Store {
   void snapRead(std::uint64_t handle, std::uint64_t offset, std::uint64_t max, ck_token token) override;
   void snapClose(std::uint64_t handle) override;
   void stop(ck_token token) override;
-  void levelReached(std::uint64_t level);
   void listNames(ck_token token);
 
  private:

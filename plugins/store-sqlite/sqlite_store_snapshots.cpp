@@ -15,9 +15,7 @@ ck_status SqliteStore::snapCreate(const ck_snap_meta& meta, std::uint64_t& handl
   if (meta.index == 0 || (meta.config.size != 0 && meta.config.data == nullptr)) return CK_INVALID;
   drop(std::exchange(incoming_, {}));
   handle = ++lastHandle_;
-  const bool asDatabase = writer_->format() >= Journal::formatWithSnapshotDatabases;
-  const SnapshotForm form = asDatabase ? SnapshotForm::database : SnapshotForm::bare;
-  incoming_ = {handle, 0, std::make_shared<IncomingSnapshot>(folder_, handle, meta, form)};
+  incoming_ = {handle, 0, std::make_shared<IncomingSnapshot>(folder_, handle, meta)};
   return CK_OK;
 }
 

@@ -2,6 +2,8 @@
 
 #include <pthread.h>
 
+#include <algorithm>
+
 namespace clusterkit::sqlite {
 
 namespace {
@@ -9,7 +11,10 @@ namespace {
 // How long a batch without SYNC may wait for company.
 constexpr auto lazyDelay = std::chrono::milliseconds(20);
 
-constexpr auto upgradeRetry = std::chrono::minutes(1);
+bool isWrite(const Step& step) {
+  return std::holds_alternative<std::unique_ptr<Batch>>(step) ||
+         std::holds_alternative<InstallSnapshot>(step);
+}
 
 bool waitsForCompany(const Step& step) {
   const auto* batch = std::get_if<std::unique_ptr<Batch>>(&step);
@@ -53,13 +58,6 @@ void Writer::push(Step step) {
   if (mustWake) wake_.notify_one();
 }
 
-void Writer::allowFormat(int format) {
-  const std::lock_guard lock(mutex_);
-  allowedFormat_ = format;
-  urgent_ = true;
-  wake_.notify_one();
-}
-
 void Writer::stop(std::function<void()> stopped) {
   const std::lock_guard lock(mutex_);
   if (stopping_) return;
@@ -90,9 +88,7 @@ void Writer::run() {
 
 bool Writer::openJournal() {
   try {
-    Journal::Opened opened = journal_.open();
-    format_ = journal_.format();
-    upcalls_.opened(std::move(opened));
+    upcalls_.opened(journal_.open());
     return true;
   } catch (...) {
     const ck_error why = currentError();
@@ -138,6 +134,7 @@ void Writer::transact(Group& group) {
     const std::lock_guard lock(mutex_);
     if (failure_) return failTokens(group, *failure_);
   }
+  if (std::ranges::any_of(group, isWrite)) journal_.migrate();
   const std::uint64_t start = host_.now();
   bool changed = false;
   journal_.begin();
@@ -244,36 +241,17 @@ void Writer::settle(Group& group) {
 void Writer::maintain() {
   bool idle = false;
   bool lacks = false;
-  int format = Journal::formatWithRows;
   {
     const std::lock_guard lock(mutex_);
     if (failure_) return;
     idle = queue_.empty();
     lacks = lack_ != CK_OK;
-    if (!stopping_) format = allowedFormat_;
   }
   if (!journal_.markIsSynced() && Clock::now() >= markDue_) journal_.syncMark();
   if (lacks) return;
-  if (journal_.upgradeIsDue(format) && Clock::now() >= upgradeAt_) upgrade(format);
   if (!journal_.checkpointIsDue(idle ? Journal::Load::idle : Journal::Load::busy)) return;
   if (!journal_.checkpoint())
     host_.log(CK_LOG_WARN, "store_checkpoint_put_off", {{"reason", "no space on the disk, or no memory"}});
-}
-
-// Without room for it the log stays as it is, and serves so.
-void Writer::upgrade(int format) {
-  try {
-    journal_.upgrade(format);
-    format_ = journal_.format();
-  } catch (const Error& e) {
-    if (e.status() != CK_NO_SPACE && e.status() != CK_AGAIN) throw;
-    upgradeAt_ = Clock::now() + upgradeRetry;
-    if (journal_.format() == Journal::formatWithSalts)
-      return host_.log(CK_LOG_WARN, "store_snapshots_stay_bare", {{"reason", e.what()}});
-    const bool inDatabase = journal_.format() == Journal::formatWithRows;
-    host_.log(CK_LOG_WARN, inDatabase ? "store_log_stays_in_database" : "store_log_stays_unsalted",
-              {{"reason", e.what()}});
-  }
 }
 
 // The reason goes to the host before a submit can be refused because of it: what is heard first names the

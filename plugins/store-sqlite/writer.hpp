@@ -2,10 +2,10 @@
 // one transaction, so while one sync runs, the next group gathers.
 //
 // A full disk, or a lack of memory: the group stays first in line and is tried again until it fits or the
-// writer is stopped; meanwhile new batches are refused. Any other failure to write or sync is final.
+// writer is stopped; meanwhile new batches are refused. Any other failure to write or sync is final, and so
+// is every failure of the migration that precedes the first write to an older folder.
 #pragma once
 
-#include <atomic>
 #include <condition_variable>
 #include <deque>
 #include <functional>
@@ -57,10 +57,6 @@ class Writer {
   // FATAL. [any]
   ck_status admits();
   void push(Step step);  // [any]
-  // The folder may take this format. Done once that is due and nothing else waits for room or memory. [any]
-  void allowFormat(int format);
-  // Returns the format that is on the disk, once the journal is open. [any]
-  int format() const { return format_; }
   // Writes what is queued, closes the journal, then calls `stopped` on its own thread. [any]
   void stop(std::function<void()> stopped);
   void join();
@@ -80,7 +76,6 @@ class Writer {
   void putOff(const Error& why);
   void settle(Group& group);
   void maintain();
-  void upgrade(int format);
   void fail(Group& group, const ck_error& why);
   void failTokens(Group& group, const ck_error& why);
   void finish(Group& group);
@@ -88,11 +83,10 @@ class Writer {
   const Host host_;
   const Limits limits_;
   const Upcalls upcalls_;
-  Journal journal_;                // writer's thread only, and so are the next four
+  Journal journal_;                // writer's thread only, and so are the next three
   std::uint64_t lastDurable_ = 0;  // seq
-  Clock::time_point retryAt_{}, markDue_{}, upgradeAt_{};
+  Clock::time_point retryAt_{}, markDue_{};
 
-  std::atomic<int> format_{Journal::formatWithRows};
   std::mutex mutex_;
   std::condition_variable wake_;
   Group queue_;
@@ -101,7 +95,6 @@ class Writer {
   std::uint64_t bytes_ = 0;                   // of all batches that are not yet written
   ck_status lack_ = CK_OK;                    // NO_SPACE: of room on the disk; AGAIN: of memory
   bool refused_ = false, stopping_ = false;
-  int allowedFormat_ = Journal::formatWithRows;
   std::optional<ck_error> failure_;
   std::function<void()> stopped_;
 

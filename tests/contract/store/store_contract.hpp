@@ -42,8 +42,7 @@ class StoreContract : public testing::TestWithParam<std::string> {
 };
 
 inline std::vector<std::string> everyStore() {
-  return withOptionalStores({"sqlite", "sqlite_unsalted", "sqlite_files", "sqlite_databases", "memory"},
-                            {"rocksdb", "lmdb"});
+  return withOptionalStores({"sqlite", "memory"}, {"rocksdb", "lmdb"});
 }
 inline std::string nameOfStore(const testing::TestParamInfo<std::string>& info) { return info.param; }
 

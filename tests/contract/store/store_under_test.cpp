@@ -112,10 +112,7 @@ StoreUnderTest::StoreUnderTest(const PluginFile& file, const std::filesystem::pa
 }
 
 StoreUnderTest::StoreUnderTest(const std::string& name, const std::filesystem::path& dataDir, Options options)
-    : StoreUnderTest(fileOfStore(name.substr(0, name.find('_'))), dataDir, std::move(options)) {
-  if (name.find('_') != std::string::npos) upgrade_ = instance_->iface<ck_store_upgrade_1>(CK_STORE_UPGRADE);
-  level_ = name.ends_with("_unsalted") ? 1 : name.ends_with("_databases") ? 5 : 2;
-}
+    : StoreUnderTest(fileOfStore(name.substr(0, name.find('_'))), dataDir, std::move(options)) {}
 
 StoreUnderTest::Opened StoreUnderTest::open() {
   const ck_token token = host_.issue();
@@ -125,14 +122,6 @@ StoreUnderTest::Opened StoreUnderTest::open() {
   if (c.status == CK_OK) {
     std::memcpy(&opened.image, c.payload.bytes().data(), sizeof opened.image);
     opened.snapshotConfig = view(opened.image.snapshot.config);
-  }
-  if (c.status == CK_OK && upgrade_ != nullptr) {
-    upgrade_->level_reached(self(), level_);
-    for (int turn = 0; turn < 2; ++turn) {  // it takes its new form between the two
-      const ck_token read = host_.issue();
-      table_->meta_get(self(), "none", read);
-      host_.wait(read);
-    }
   }
   return opened;
 }

@@ -67,8 +67,7 @@ std::vector<std::string> withOptionalStores(std::vector<std::string> always,
 class StoreUnderTest {
  public:
   using Options = std::map<std::string, std::string>;
-  // "sqlite_files" is "sqlite" at feature level 2, with its log in files; "sqlite_unsalted" at level 1.
-  // "sqlite_databases" is at level 5, where snapshots are databases. "lmdb" is examples/store-lmdb.
+  // A suffix such as "_alone" names a variant of a test, and is ignored. "lmdb" is examples/store-lmdb.
   StoreUnderTest(const std::string& id, const std::filesystem::path& dataDir, Options options = {});
   StoreUnderTest(const PluginFile& file, const std::filesystem::path& dataDir, Options options = {});
 
@@ -141,8 +140,6 @@ class StoreUnderTest {
   std::uint64_t seq_ = 0;
   std::unique_ptr<PluginInstance> instance_;  // last: its threads use what is above
   const ck_store_1* table_ = nullptr;
-  const ck_store_upgrade_1* upgrade_ = nullptr;  // null: the level is not told
-  std::uint64_t level_ = 0;
 };
 
 }  // namespace clusterkit::contract

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "reopened_store.hpp"
+#include "support/temp_dir.hpp"
 
 namespace clusterkit::sqlite {
 namespace {
@@ -44,8 +45,8 @@ TEST_F(Reopen, ChangedOrMissingNamedValueIsRefused) {
 
 TEST_F(Reopen, RowsFromTheMiddleToTheEndAreGivenUpWhenOneIsMissing) {
   ASSERT_EQ(start().status, CK_OK);
-  appendOneByOne(1, 50, 1);
-  store->stop();
+  appendDurably(1, 50, 1);
+  stopInFormat(3);
   alter("DELETE FROM log WHERE last=31");
   expectRepairing(30, 50);
   EXPECT_TRUE(std::filesystem::exists(storeFolder() / "damaged.db")) << "what was dropped is kept for people";
@@ -59,8 +60,8 @@ TEST_F(Reopen, RowsFromTheMiddleToTheEndAreGivenUpWhenOneIsMissing) {
 
 TEST_F(Reopen, SwappedRowsAreFound) {
   ASSERT_EQ(start().status, CK_OK);
-  appendOneByOne(1, 10, 1);
-  store->stop();
+  appendDurably(1, 10, 1);
+  stopInFormat(3);
   alter(
       "UPDATE log SET last=100 WHERE last=4; UPDATE log SET last=4 WHERE last=5; UPDATE log SET last=5 WHERE "
       "last=100");
@@ -76,6 +77,16 @@ TEST_F(Reopen, DeletedDatabaseBesideAMarkIsRefused) {
   std::filesystem::remove(storeFolder() / "store.db");
   EXPECT_EQ(start().status, CK_CORRUPT);
   EXPECT_EQ(start().status, CK_CORRUPT) << "and is not made anew by the first attempt";
+}
+
+TEST_F(Reopen, EmptyDatabaseWithoutAMarkIsRefusedAndTheLogIsKept) {
+  ASSERT_EQ(start().status, CK_OK);
+  appendDurably(1, 10, 1);
+  store->stop();
+  std::filesystem::resize_file(storeFolder() / "store.db", 0);
+  std::filesystem::remove(storeFolder() / "high-water");
+  EXPECT_EQ(start().status, CK_CORRUPT);
+  EXPECT_TRUE(test::readFile(storeFolder() / "log" / "segment-1").contains("entry 10"));
 }
 
 TEST_F(Reopen, SnapshotsOrAWalWithoutDatabaseAndMarkAreRefusedAndKept) {
@@ -96,8 +107,8 @@ TEST_F(Reopen, SnapshotsOrAWalWithoutDatabaseAndMarkAreRefusedAndKept) {
 // One bit of it makes a row's number a million too high, and nothing else looks wrong.
 TEST_F(Reopen, TheNumberOfADamagedRowIsNotTakenForWhatWasAcknowledged) {
   ASSERT_EQ(start().status, CK_OK);
-  appendOneByOne(1, 50, 1);
-  store->stop();
+  appendDurably(1, 50, 1);
+  stopInFormat(3);
   alter("UPDATE log SET last=1068576 WHERE last=50");
   expectRepairing(49, 50);
 }
@@ -105,8 +116,8 @@ TEST_F(Reopen, TheNumberOfADamagedRowIsNotTakenForWhatWasAcknowledged) {
 // There is no room for it, or no leave to write it: what the repair needs is little beside that.
 TEST_F(Reopen, ARepairNeedsNoCopyOfTheDamagedDatabase) {
   ASSERT_EQ(start().status, CK_OK);
-  appendOneByOne(1, 50, 1);
-  store->stop();
+  appendDurably(1, 50, 1);
+  stopInFormat(3);
   alter("DELETE FROM log WHERE last=31");
   std::filesystem::create_directory(storeFolder() / "damaged.db");
   const auto opened = start();
@@ -134,17 +145,19 @@ TEST_F(Reopen, DeletedMarkIsRepairing) {
 TEST_F(Reopen, S046_DeletedWalIsRepairing) {
   ASSERT_EQ(start().status, CK_OK);
   appendDurably(1, 10, 1);
+  ASSERT_EQ(store->snapshot(5, 1, "five"), CK_OK);
   StoreUnderTest other("sqlite", copyWithoutWal(folder.path()));
   const auto opened = other.open();
   ASSERT_EQ(opened.status, CK_OK) << opened.error;
   EXPECT_TRUE(opened.repairing());
-  EXPECT_EQ(opened.image.high_water_index, 10u);
+  EXPECT_EQ(opened.image.high_water_index, 11u) << "only a new entry proves that the log is the leader's";
 }
 
 // Or the node would vote while others still count on what it has lost.
 TEST_F(Reopen, S046_ARepairIsNotForgottenWithTheNextWal) {
   ASSERT_EQ(start().status, CK_OK);
   appendDurably(1, 10, 1);
+  ASSERT_EQ(store->snapshot(5, 1, "five"), CK_OK);
   const auto once = copyWithoutWal(folder.path());
   StoreUnderTest repairing("sqlite", once);
   ASSERT_TRUE(repairing.open().repairing());
@@ -152,7 +165,7 @@ TEST_F(Reopen, S046_ARepairIsNotForgottenWithTheNextWal) {
   const auto opened = again.open();
   ASSERT_EQ(opened.status, CK_OK) << opened.error;
   EXPECT_TRUE(opened.repairing());
-  EXPECT_EQ(opened.image.high_water_index, 10u);
+  EXPECT_EQ(opened.image.high_water_index, 11u) << "only a new entry proves that the log is the leader's";
 }
 
 }  // namespace

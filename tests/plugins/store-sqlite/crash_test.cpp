@@ -60,9 +60,8 @@ std::uint64_t lastTold(int pipe, std::uint64_t before) {
 
 class Crash : public testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(, Crash,
-                         testing::ValuesIn(contract::withOptionalStores(
-                             {"sqlite", "sqlite_files", "sqlite_files_alone", "sqlite_databases"},
-                             {"rocksdb", "lmdb"})),
+                         testing::ValuesIn(contract::withOptionalStores({"sqlite", "sqlite_alone"},
+                                                                        {"rocksdb", "lmdb"})),
                          [](const auto& p) { return p.param; });
 
 TEST_P(Crash, S049_KilledAtRandomMomentsItHoldsAPrefixWithAllThatWasDurable) {

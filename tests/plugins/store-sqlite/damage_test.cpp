@@ -5,6 +5,7 @@
 #include <random>
 
 #include "contract/store/store_under_test.hpp"
+#include "old_formats.hpp"
 
 namespace clusterkit::sqlite {
 namespace {
@@ -14,11 +15,12 @@ using contract::Entry;
 using contract::StoreUnderTest;
 using contract::TempFolder;
 
-class Damage : public testing::Test {
+// The parameter is the format.
+class Damage : public testing::TestWithParam<int> {
  protected:
   static constexpr std::uint64_t firstIndex = 41, lastIndex = 120;
 
-  // A folder as a kill leaves it: half in the database, half in the WAL.
+  // A folder as a kill leaves it: its last transactions are in the WAL.
   void SetUp() override {
     StoreUnderTest store("sqlite", made.path(), {{"checkpoint_pages", "100000"}});
     ASSERT_EQ(store.open().status, CK_OK);
@@ -28,7 +30,7 @@ class Damage : public testing::Test {
         CK_OK);
     ASSERT_EQ(store.snapshot(20, 1, "snapshot twenty"), CK_OK);
     ASSERT_EQ(store.snapshot(40, 1, "snapshot forty"), CK_OK);
-    ASSERT_EQ(store.submit(BatchOf().compactTo(40)), CK_OK);
+    ASSERT_EQ(store.submit(BatchOf().compactTo(30)), CK_OK);
     ASSERT_EQ(store.stop(), CK_OK);
 
     StoreUnderTest again("sqlite", made.path(), {{"checkpoint_pages", "100000"}});
@@ -41,9 +43,14 @@ class Damage : public testing::Test {
     }
     ASSERT_EQ(again.submit(BatchOf().hard(5, 3, 100)), CK_OK);
     ASSERT_EQ(again.submit(BatchOf().hard(6, 1, 110)), CK_OK);
+    for (const std::uint64_t upto : {35u, 40u}) {
+      ASSERT_TRUE(again.allDurable());
+      ASSERT_EQ(again.submit(BatchOf().compactTo(upto)), CK_OK);
+    }
     ASSERT_TRUE(again.allDurable());
     std::filesystem::copy(made.path(), master.path(), std::filesystem::copy_options::recursive);
     std::filesystem::remove(master.path() / "store" / "lock");
+    rewriteInFormat(master.path() / "store", GetParam(), {.entriesPerRow = 6, .rowsInWal = 4});
   }
 
   static Entry entryAt(std::uint64_t i) {
@@ -144,14 +151,16 @@ class Damage : public testing::Test {
 
   TempFolder made{contract::memoryFolder()}, master{contract::memoryFolder()};
 };
+INSTANTIATE_TEST_SUITE_P(, Damage, testing::Values(3, 6),
+                         [](const auto& p) { return "InFormat" + std::to_string(p.param); });
 
-TEST_F(Damage, UntouchedCopyIsWhole) {
+TEST_P(Damage, UntouchedCopyIsWhole) {
   EXPECT_EQ(openWith("high-water", 300, 1), Outcome::whole);
 }  // unused bytes
 
 // Its header, the head of each frame (sqlite.org/fileformat2.html, 4.1), and the pages in short steps: the
 // checksum runs over all of a page eight bytes at a time, so the places in it differ by nothing else.
-TEST_F(Damage, EveryByteOfTheWalsHeadsAndItsPagesInShortStepsAreCovered) {
+TEST_P(Damage, EveryByteOfTheWalsHeadsAndItsPagesInShortStepsAreCovered) {
   constexpr std::uint64_t header = 32, head = 24, frame = head + 4096;
   constexpr std::uint64_t step = 61;  // a prime, so that each of the eight has its turn
   const std::uint64_t size = usedBytes("store.db-wal");
@@ -165,39 +174,40 @@ TEST_F(Damage, EveryByteOfTheWalsHeadsAndItsPagesInShortStepsAreCovered) {
   EXPECT_EQ(outcomes.at(Outcome::repairing), offsets.size()) << "the WAL has no bytes without meaning";
 }
 
-TEST_F(Damage, TheWalsZerosForLaterAreNotMissed) {
+TEST_P(Damage, TheWalsZerosForLaterAreNotMissed) {
   const auto size = std::filesystem::file_size(master.path() / "store" / "store.db-wal");
   ASSERT_GT(size, usedBytes("store.db-wal") + 1000);
   EXPECT_EQ(openWith("store.db-wal", size - 100, 0x10), Outcome::whole);
 }
 
-TEST_F(Damage, ByteInTheMiddleOfTheWalIsNotTakenForATornTail) {
+TEST_P(Damage, ByteInTheMiddleOfTheWalIsNotTakenForATornTail) {
   const auto size = usedBytes("store.db-wal");
   EXPECT_EQ(openWith("store.db-wal", size / 2, 0x10), Outcome::repairing);
   EXPECT_EQ(openWith("store.db-wal", size - 100, 0x10), Outcome::repairing);
   EXPECT_EQ(openWith("store.db-wal", 40, 0x10), Outcome::repairing);
 }
 
-TEST_F(Damage, DatabaseIsNeverBelievedBlindly) {
+TEST_P(Damage, DatabaseIsNeverBelievedBlindly) {
   const auto outcomes = sweep("store.db", randomPlaces("store.db", 120, 2));
   EXPECT_GT(outcomes.count(Outcome::whole), 0u);  // free space in its pages
   EXPECT_GT(outcomes.count(Outcome::repairing) + outcomes.count(Outcome::refused), 0u);
 }
 
-TEST_F(Damage, EveryByteOfTheDatabaseHeaderIsHarmlessOrRefused) {
+TEST_P(Damage, EveryByteOfTheDatabaseHeaderIsHarmlessOrRefused) {
   for (std::uint64_t offset = 0; offset < 100; ++offset) {
     SCOPED_TRACE("offset " + std::to_string(offset));
     openWith("store.db", offset, 0x04);
   }
 }
 
-TEST_F(Damage, TheHighWaterMarkSurvivesDamageToAnyOfItsBytes) {
+TEST_P(Damage, TheHighWaterMarkSurvivesDamageToAnyOfItsBytes) {
   const auto size = std::filesystem::file_size(master.path() / "store" / "high-water");
-  const auto outcomes = sweep("high-water", places(0, size));
-  EXPECT_EQ(outcomes.at(Outcome::whole), size) << "the other copy says it too";
+  // The mark is the same in every format, and a start in format 3 is the cheapest.
+  const auto offsets = places(0, size, GetParam() == 3 ? 1 : 29);
+  EXPECT_EQ(sweep("high-water", offsets).at(Outcome::whole), offsets.size()) << "the other copy says it too";
 }
 
-TEST_F(Damage, SnapshotsAreCheckedAtOpen) {
+TEST_P(Damage, SnapshotsAreCheckedAtOpen) {
   const auto files = snapshotFiles();
   ASSERT_EQ(files.size(), 2u);
   for (std::uint64_t offset = 0; offset < 14; ++offset) {
@@ -206,7 +216,7 @@ TEST_F(Damage, SnapshotsAreCheckedAtOpen) {
   }
 }
 
-TEST_F(Damage, RandomGarbageOverWholeBlocksIsFoundToo) {
+TEST_P(Damage, RandomGarbageOverWholeBlocksIsFoundToo) {
   std::mt19937_64 random(9);
   for (const char* file : {"store.db", "store.db-wal"}) {
     const std::uint64_t size = usedBytes(file);

@@ -1,4 +1,5 @@
-// A full disk is waited out; a failed sync is final (scenarios 55, 61, 117).
+// A full disk is waited out; a failed sync is final (scenarios 55, 61, 117). FaultVfs reaches only the
+// database, so the batches that are to fail have a named value.
 #include <gmock/gmock.h>
 #include <sched.h>
 #include <sqlite3.h>
@@ -8,6 +9,7 @@
 
 #include "contract/store/store_under_test.hpp"
 #include "fault_vfs.hpp"
+#include "old_formats.hpp"
 
 namespace clusterkit::sqlite {
 namespace {
@@ -67,7 +69,7 @@ TEST(DiskFull, StopWhileFullSaysWhatWasLostAndKeepsTheRest) {
     ASSERT_EQ(store.submit(BatchOf().entry(1, 1, "kept")), CK_OK);
     ASSERT_TRUE(store.allDurable());
     disk.fillDisk();
-    ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "lost")), CK_OK);
+    ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "lost").meta("k", "v")), CK_OK);
     ASSERT_EQ(store.stop(), CK_OK);
     ASSERT_EQ(store.durableErrors().size(), 1u);
     EXPECT_EQ(store.durableErrors()[0].code, CK_NO_SPACE);
@@ -96,7 +98,7 @@ TEST(LackOfMemory, IsWaitedOutAndIsNoFullDisk) {
     const LittleMemory little;
     ck_status status = CK_OK;
     ASSERT_TRUE(store.host().runUntil([&] {
-      status = store.submit(BatchOf().entry(next, 1, std::string(100'000, 'x')));
+      status = store.submit(BatchOf().entry(next, 1, "x").meta("k", std::string(60'000, 'x')));
       if (status == CK_OK) ++next;
       return status != CK_OK;
     }));
@@ -117,7 +119,7 @@ TEST(FailedSync, S055_IsFinalEvenIfTheNextOneWouldSucceed) {
     ASSERT_EQ(store.submit(BatchOf().entry(1, 1, "good")), CK_OK);
     ASSERT_TRUE(store.allDurable());
     disk.failSyncOnce();
-    ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "bad")), CK_OK);
+    ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "bad").meta("k", "v")), CK_OK);
     ASSERT_TRUE(store.host().runUntil([&] { return store.host().fatals() == 1; }));
     ASSERT_EQ(store.durableErrors().size(), 1u);
     EXPECT_EQ(store.durableErrors()[0].code, CK_IO);
@@ -147,7 +149,7 @@ TEST(FailedWrite, IsFinalAndNamesFileOperationAndTheSystemsReason) {
   ASSERT_EQ(store.submit(BatchOf().entry(1, 1, "good")), CK_OK);
   ASSERT_TRUE(store.allDurable());
   disk.failWrites(EROFS);
-  ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "bad")), CK_OK);
+  ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "bad").meta("k", "v")), CK_OK);
   ASSERT_TRUE(store.host().runUntil([&] { return store.host().fatals() == 1; }));
   ASSERT_EQ(store.durableErrors().size(), 1u);
   EXPECT_EQ(store.durableErrors()[0].code, CK_IO);
@@ -169,6 +171,7 @@ TEST(FailedRead, IsFinalAndEndsEveryCallOnce) {
       ASSERT_EQ(store.submit(BatchOf().entry(i, 1, std::string(8000, 'x'))), CK_OK);
     ASSERT_EQ(store.stop(), CK_OK);
   }
+  rewriteInFormat(folder.path() / "store", 3);
   StoreUnderTest store("sqlite", folder.path());
   ASSERT_EQ(store.open().status, CK_OK);
   disk.failReads(EIO);
@@ -185,14 +188,14 @@ TEST(DiskFull, AQuotaThatIsUsedUpIsWaitedOutLikeAFullDisk) {
   StoreUnderTest store("sqlite", folder.path(), quick);
   ASSERT_EQ(store.open().status, CK_OK);
   disk.failWrites(EDQUOT);
-  ASSERT_EQ(store.submit(BatchOf().entry(1, 1, "accepted")), CK_OK);
+  ASSERT_EQ(store.submit(BatchOf().entry(1, 1, "accepted").meta("k", "v")), CK_OK);
   ASSERT_TRUE(store.host().runUntil([&] { return !store.host().logged().empty(); }));
   EXPECT_THAT(store.host().logged(), testing::ElementsAre("store_disk_full"));
   EXPECT_EQ(store.host().fatals(), 0u);
   disk.failWrites(0);
   EXPECT_TRUE(store.allDurable());
   disk.failWrites(EIO);  // and what was waited out before does not hide what is final
-  ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "bad")), CK_OK);
+  ASSERT_EQ(store.submit(BatchOf().entry(2, 1, "bad").meta("k", "v")), CK_OK);
   ASSERT_TRUE(store.host().runUntil([&] { return store.host().fatals() == 1; }));
   ASSERT_EQ(store.durableErrors().size(), 1u);
   EXPECT_EQ(store.durableErrors()[0].os_errno, EIO) << store.durableErrors()[0].msg;
@@ -202,7 +205,7 @@ TEST(DiskFull, AQuotaThatIsUsedUpIsWaitedOutLikeAFullDisk) {
 // A mount of its own that disappears with the process.
 bool mountSmallDisk(const std::filesystem::path& where) {
   return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-         ::mount("tmpfs", where.c_str(), "tmpfs", 0, "size=8m") == 0;
+         ::mount("tmpfs", where.c_str(), "tmpfs", 0, "size=10m") == 0;
 }
 
 TEST(DiskFull, S061_S117_RealSmallFileSystemFillsUpAndRecovers) {

@@ -53,7 +53,7 @@ Attempt snapshotAtTwenty(StoreUnderTest& store) {
   return attempt;
 }
 
-class FullAtAnyChange : public testing::TestWithParam<std::tuple<bool, std::string>> {
+class FullAtAnyChange : public testing::TestWithParam<bool> {
  protected:
   // The disk is full from this change on while the snapshot of 20 is written, and free afterwards; then it
   // may be tried again. Gives the newest snapshot of the store that is left.
@@ -61,9 +61,7 @@ class FullAtAnyChange : public testing::TestWithParam<std::tuple<bool, std::stri
   void expectServesTen(StoreUnderTest& store);
   void expectWhole(const fs::path& data, std::uint64_t newest);
 
-  bool tryAgain() const { return std::get<bool>(GetParam()); }
-  std::string kind() const { return std::get<std::string>(GetParam()); }
-  bool bare() const { return kind() == "sqlite"; }
+  static bool tryAgain() { return GetParam(); }
   bool reached = false;
   std::uint64_t refused = 0, waited = 0;
 };
@@ -76,7 +74,7 @@ void FullAtAnyChange::expectServesTen(StoreUnderTest& store) {
 
 std::uint64_t FullAtAnyChange::live(const fs::path& data, std::uint64_t change) {
   VolatileDisk disk(data);
-  StoreUnderTest store(kind(), data, quick);
+  StoreUnderTest store("sqlite", data, quick);
   EXPECT_EQ(store.open().status, CK_OK);
   BatchOf entries;
   for (std::uint64_t i = 1; i <= 30; ++i) entries.entry(i, 1, "entry");
@@ -121,13 +119,11 @@ void FullAtAnyChange::expectWhole(const fs::path& data, std::uint64_t newest) {
   EXPECT_EQ(opened.image.snapshot.index, newest);
   EXPECT_EQ(store.snapshotBytes(), newest == 20 ? twenty : ten);
   EXPECT_EQ(store.read(11, 31).entries.size(), 20u);
-  const std::string extension = bare() ? ".snap" : ".db";
-  const std::string first = "000000000000000a-0000000000000001" + extension,
-                    second = "0000000000000014-0000000000000001" + extension;
+  const std::string first = "000000000000000a-0000000000000001.db",
+                    second = "0000000000000014-0000000000000001.db";
   EXPECT_EQ(names(data / "store" / "snapshots"),
             newest == 20 ? std::set({first, second}) : std::set({first}));
-  std::set<std::string> expected{"high-water", "lock", "snapshots", "store.db", "store.db-wal"};
-  if (!bare()) expected.insert("log");
+  const std::set<std::string> expected{"high-water", "lock", "log", "snapshots", "store.db", "store.db-wal"};
   EXPECT_EQ(names(data / "store"), expected);
   EXPECT_EQ(store.stop(), CK_OK);
 }
@@ -144,22 +140,17 @@ TEST_P(FullAtAnyChange, S061_TheSnapshotBeforeAndTheLogAreKeptAndNothingElse) {
     if (HasFailure()) return;
     fs::remove_all(data);
   }
-  EXPECT_EQ(refused, bare() ? 8u : 7u)
-      << "a file is made, gets four pieces or three pages, is synced, renamed, and its folder synced";
+  EXPECT_EQ(refused, 7u) << "a file is made, gets three pages, is synced, renamed, and its folder synced";
   EXPECT_GE(waited, 2u) << "the database's commit";
 }
-INSTANTIATE_TEST_SUITE_P(, FullAtAnyChange,
-                         testing::Combine(testing::Bool(), testing::Values("sqlite", "sqlite_databases")),
-                         [](const auto& p) {
-                           return std::get<1>(p.param) +
-                                  (std::get<0>(p.param) ? "_AndTriedAgain" : "_AndGivenUp");
-                         });
+INSTANTIATE_TEST_SUITE_P(, FullAtAnyChange, testing::Bool(),
+                         [](const auto& p) { return p.param ? "AndTriedAgain" : "AndGivenUp"; });
 
 // What is there is written over; only a new file of the log needs room.
 TEST(FullDisk, S117_ALogThatFindsNoRoomForAnotherFileWaitsForSome) {
   TempFolder folder(contract::memoryFolder());
   VolatileDisk disk(folder.path());
-  StoreUnderTest store("sqlite_files", folder.path(), quick);
+  StoreUnderTest store("sqlite", folder.path(), quick);
   ASSERT_EQ(store.open().status, CK_OK);
   disk.fillAt(1, [](Change kind, const std::string& path) {
     return kind == Change::make && path.find("/segment-") != std::string::npos;
@@ -181,7 +172,7 @@ TEST(FullDisk, S117_ALogThatFindsNoRoomForAnotherFileWaitsForSome) {
   EXPECT_TRUE(store.host().runUntil([&] { return store.writables() == 1; }));
   EXPECT_EQ(store.host().fatals(), 0u);
   EXPECT_EQ(store.stop(), CK_OK);
-  StoreUnderTest again("sqlite_files", folder.path());
+  StoreUnderTest again("sqlite", folder.path());
   const auto opened = again.open();
   EXPECT_FALSE(opened.repairing());
   EXPECT_EQ(opened.image.last_index, next - 1);

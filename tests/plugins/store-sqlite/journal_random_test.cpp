@@ -1,5 +1,5 @@
 // Tests random runs of a journal with small log files: full disks, abandoned transactions, truncations,
-// compactions, values that look like frames, the upgrade to salts, and power loss at any change. Afterwards
+// compactions, values that look like frames, the migration from format 4, and power loss at any change. Afterwards
 // the journal must hold the state after some transaction, and no acknowledged transaction may be missing.
 #include <gtest/gtest.h>
 
@@ -9,6 +9,7 @@
 #include "contract/store/store_under_test.hpp"
 #include "journal.hpp"
 #include "look_alikes.hpp"
+#include "old_formats.hpp"
 #include "volatile_disk.hpp"
 
 namespace clusterkit::sqlite {
@@ -59,9 +60,8 @@ class JournalLife {
                                         << textOf(states_.back());
     remember({*known});
     ended_ = false;
-    journal_->upgrade(Journal::formatWithFiles);
   }
-  void salt() { journal_->upgrade(Journal::formatWithSalts); }
+  void migrate() { journal_->migrate(); }
   void end() { journal_.reset(); }
   bool ended() const { return ended_; }
   // What it may hold if power is lost now. [any]
@@ -180,9 +180,9 @@ class JournalLife {
 
 constexpr int roundsOfALife = 25;
 
-// Its folder has format 4 until the round `salted`, and takes format 5 while power may be lost. `bare` counts
-// the starts that had look-alikes outside of any frame.
-void live(std::uint64_t seed, Values values, int salted, int& bare) {
+// One round in `unsaltedEvery` finds the folder in format 4, and migrates it while power may be lost. `bare`
+// counts the starts that had look-alikes outside of any frame.
+void live(std::uint64_t seed, Values values, int unsaltedEvery, int& bare) {
   TempFolder directory(contract::memoryFolder());
   std::mt19937_64 random(seed);
   JournalLife life(seed, values);
@@ -191,16 +191,17 @@ void live(std::uint64_t seed, Values values, int salted, int& bare) {
   for (int round = 1; round <= roundsOfALife; ++round) {
     SCOPED_TRACE("seed " + std::to_string(seed) + ", round " + std::to_string(round));
     const fs::path image = directory.path() / std::to_string(round);
-    const bool powerIsLost = random() % 3 != 0;
+    const bool powerIsLost = random() % 3 != 0, isUnsalted = round % unsaltedEvery == 0;
+    if (isUnsalted) rewriteInFormat(data / "store", 4);
     {
       VolatileDisk disk(data);
       ASSERT_NO_FATAL_FAILURE(life.begin(data / "store"));
       bare += hasBareLookAlikes(data / "store") ? 1 : 0;
       std::vector<Held> left;
-      const std::uint64_t changes = round == salted ? 20 : 120;
+      const std::uint64_t changes = isUnsalted ? 20 : 120;
       if (powerIsLost)
         disk.losePowerAt(1 + random() % changes, image, random(), [&] { left = life.states(); });
-      if (round >= salted) life.salt();
+      life.migrate();
       for (int i = 0; i < 40 && !disk.hasLostPower() && !life.ended(); ++i)
         ASSERT_NO_FATAL_FAILURE(life.step(disk));
       life.end();
@@ -214,12 +215,12 @@ void live(std::uint64_t seed, Values values, int salted, int& bare) {
 
 TEST(RandomJournal, HoldsWhatItAcknowledgedThroughEverything) {
   constexpr int seeds = 4;
-  for (const int salted : {1, roundsOfALife / 2, roundsOfALife + 1}) {
-    SCOPED_TRACE("salts from round " + std::to_string(salted));
+  for (const int every : {2, roundsOfALife / 2, roundsOfALife + 1}) {
+    SCOPED_TRACE("format 4 in one round of " + std::to_string(every));
     int bare = 0;
     for (int seed = 1; seed <= seeds; ++seed)
       ASSERT_NO_FATAL_FAILURE(
-          live(static_cast<std::uint64_t>(100 * salted + seed), Values::AlsoLookAlikes, salted, bare));
+          live(static_cast<std::uint64_t>(100 * every + seed), Values::AlsoLookAlikes, every, bare));
     EXPECT_GT(bare, seeds * roundsOfALife / 4);
   }
 }

@@ -13,14 +13,12 @@ namespace fs = std::filesystem;
 using contract::BatchOf;
 using contract::StoreUnderTest;
 
-class LogInFiles : public Reopen, public testing::WithParamInterface<std::string> {
+// Every restart finds the directory in the format of the parameter.
+class LogInFiles : public Reopen, public testing::WithParamInterface<int> {
  protected:
   StoreUnderTest::Opened restart() {
-    if (store) {
-      EXPECT_EQ(store->stop(), CK_OK);
-    }
-    store = std::make_unique<StoreUnderTest>(GetParam(), folder.path());
-    return store->open();
+    if (store) stopInFormat(GetParam());
+    return start();
   }
   void expectWhole(std::uint64_t first, std::uint64_t last) {
     const auto opened = restart();
@@ -44,8 +42,8 @@ class LogInFiles : public Reopen, public testing::WithParamInterface<std::string
     file << bytes;
   }
 };
-INSTANTIATE_TEST_SUITE_P(, LogInFiles, testing::Values("sqlite_unsalted", "sqlite_files"),
-                         [](const auto& p) { return p.param; });
+INSTANTIATE_TEST_SUITE_P(, LogInFiles, testing::Values(4, 6),
+                         [](const auto& p) { return "InFormat" + std::to_string(p.param); });
 
 TEST_P(LogInFiles, CompactionsGiveTheirRoomToWhatFollows) {
   ASSERT_EQ(restart().status, CK_OK);
@@ -92,8 +90,7 @@ TEST_P(LogInFiles, ADamagedByteIsFoundAndNoWrongEntryIsServed) {
   appendOneByOne(1, 12, 1);
   ASSERT_EQ(store->submit(BatchOf().hard(7, 3, 12)), CK_OK);
   ASSERT_TRUE(store->allDurable());
-  ASSERT_EQ(store->stop(), CK_OK);
-  store.reset();
+  stopInFormat(GetParam());
   const fs::path whole = folder.path() / "whole";
   fs::copy(storeFolder(), whole, fs::copy_options::recursive);
   const std::string bytes = segment();
@@ -126,7 +123,7 @@ TEST_P(LogInFiles, ADamagedByteIsFoundAndNoWrongEntryIsServed) {
 TEST_P(LogInFiles, DamageIsFoundWithoutTheMarkToo) {
   ASSERT_EQ(restart().status, CK_OK);
   appendOneByOne(1, 12, 1);
-  ASSERT_EQ(store->stop(), CK_OK);
+  stopInFormat(GetParam());
   const std::vector<Frame> frames = framesOf(segment());
   const Frame& sixth =
       *std::find_if(frames.begin(), frames.end(), [](const Frame& f) { return f.first == 6; });
@@ -162,7 +159,7 @@ TEST_P(LogInFiles, EntriesThatCameBackByDamageAreNotTakenForThoseThatWereCommitt
     ASSERT_EQ(store->snapshot(snapshot, snapshot < 6 ? 1 : 2, "state"), CK_OK);
     ASSERT_EQ(store->submit(BatchOf().compactTo(3)), CK_OK);
     ASSERT_TRUE(store->allDurable());
-    ASSERT_EQ(store->stop(), CK_OK);
+    stopInFormat(GetParam());
     const std::vector<Frame> frames = framesOf(segment());
     const auto cut = std::find_if(frames.rbegin(), frames.rend(),
                                   [](const Frame& f) { return f.kind == FrameKind::Cut && f.first == 6; });
@@ -180,8 +177,7 @@ TEST_P(LogInFiles, EntriesThatCameBackByDamageAreNotTakenForThoseThatWereCommitt
 TEST_P(LogInFiles, MissingFilesAreRepairing) {
   ASSERT_EQ(restart().status, CK_OK);
   appendDurably(1, 12, 1);
-  ASSERT_EQ(store->stop(), CK_OK);
-  store.reset();
+  stopInFormat(GetParam());
   fs::remove_all(storeFolder() / "log");
   const auto opened = restart();
   ASSERT_EQ(opened.status, CK_OK) << opened.error;

@@ -1,4 +1,4 @@
-// A row of the log holds a batch, and is cut where the log is.
+// The log of format 3 has several entries in each row. Every restart here reads that format.
 #include "reopened_store.hpp"
 
 namespace clusterkit::sqlite {
@@ -8,8 +8,8 @@ using contract::BatchOf;
 
 class LogRows : public Reopen {
  protected:
-  void restart() {
-    ASSERT_EQ(store->stop(), CK_OK);
+  void restart(std::uint64_t entriesPerRow = 4) {
+    stopInFormat(3, {entriesPerRow});
     const auto opened = start();
     ASSERT_EQ(opened.status, CK_OK) << opened.error;
     ASSERT_FALSE(opened.repairing());
@@ -67,7 +67,7 @@ TEST_F(LogRows, ALargeBatchIsSeveralRowsAndReadFromAnyEntry) {
   BatchOf batch;
   for (std::uint64_t i = 1; i <= 300; ++i) batch.entry(i, 1, bytesOf(i));
   submitDurably(batch);
-  restart();
+  restart(65);
   ASSERT_EQ(last, 300u);
   for (const std::uint64_t from : {1u, 65u, 66u, 67u, 200u, 300u}) {
     const auto entries = store->read(from, 301).entries;
@@ -83,7 +83,7 @@ TEST_F(LogRows, ADamagedRowTakesItsWholeBatchAndWhatFollows) {
   appendDurably(1, 10, 1);
   appendDurably(11, 20, 1);
   appendDurably(21, 30, 1);
-  store->stop();
+  stopInFormat(3, {.entriesPerRow = 10});
   alter("UPDATE log SET records=CAST(replace(records,'entry 15','entry 16') AS BLOB) WHERE last=20");
   expectRepairing(10, 30);
 }
@@ -93,7 +93,7 @@ TEST_F(LogRows, ADamagedRowAtTheEndCountsWithAllItHeldWhenNoMarkTells) {
   ASSERT_EQ(start().status, CK_OK);
   appendDurably(1, 10, 1);
   appendDurably(11, 20, 1);
-  store->stop();
+  stopInFormat(3, {.entriesPerRow = 10});
   alter("UPDATE log SET crc=crc+1 WHERE last=20");
   std::filesystem::remove(storeFolder() / "high-water");
   expectRepairing(10, 20);

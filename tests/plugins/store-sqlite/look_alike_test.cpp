@@ -7,6 +7,7 @@
 #include "contract/store/store_under_test.hpp"
 #include "journal.hpp"
 #include "look_alikes.hpp"
+#include "old_formats.hpp"
 #include "volatile_disk.hpp"
 
 namespace clusterkit::sqlite {
@@ -20,9 +21,10 @@ class SmallJournal : public testing::Test {
  protected:
   static constexpr std::size_t large = 20'000;  // one to a segment
 
-  void begin(int format) {
+  void begin(int formatToRead) {
+    format = formatToRead;
     fs::create_directory(data);
-    open(data).upgrade(format);
+    open(data);
     commit(BatchOf().hard(7, 3, 0));
     append("first");
   }
@@ -48,7 +50,19 @@ class SmallJournal : public testing::Test {
     journal->checkpoint();
   }
   std::string lookAlikes() { return lookAlikesFor(store, large, random); }
+  // An older format is checked in a copy, so that the next write continues the same segment.
   void expectWholeIn(const fs::path& where) {
+    if (format != Journal::newestFormat) {
+      journal.reset();
+      const fs::path copy = folder.path() / "rewritten";
+      fs::remove_all(copy);
+      fs::copy(where, copy, fs::copy_options::recursive);
+      rewriteInFormat(copy / "store", format);
+      ASSERT_NO_FATAL_FAILURE(expectOpensWhole(copy));
+    }
+    expectOpensWhole(where);
+  }
+  void expectOpensWhole(const fs::path& where) {
     open(where);
     ASSERT_EQ(opened.verdict.missing, "");
     EXPECT_EQ(opened.verdict.hard.term, 7u);
@@ -89,6 +103,7 @@ class SmallJournal : public testing::Test {
   std::mt19937_64 random{44};
   std::unique_ptr<Journal> journal;
   Journal::Opened opened;
+  int format = 0;
   std::uint64_t last = 0;
   std::string lastValue;
 };
@@ -97,7 +112,7 @@ class LookAlikes : public SmallJournal, public testing::WithParamInterface<int> 
  protected:
   void SetUp() override { begin(GetParam()); }
 };
-INSTANTIATE_TEST_SUITE_P(, LookAlikes, testing::Values(Journal::formatWithFiles, Journal::formatWithSalts),
+INSTANTIATE_TEST_SUITE_P(, LookAlikes, testing::Values(4, Journal::newestFormat),
                          [](const auto& p) { return "InFormat" + std::to_string(p.param); });
 
 TEST_P(LookAlikes, HideNothingWhenTheirSegmentIsUsedAgain) {
@@ -175,6 +190,8 @@ TEST_P(LookAlikes, AreNotBelievedWhenTheirFrameIsDamaged) {
   const std::uint64_t at = endOf(framesOf(segmentsIn(store).at(0)).back());
   append(lookAlikes());
   append("behind");
+  journal.reset();
+  rewriteInFormat(store, format);
   const auto restore = keep();
   std::vector<std::pair<std::uint64_t, std::string>> damages{{at, std::string(512, '\0')},
                                                              {at + 9000, "rot"}};
@@ -191,7 +208,7 @@ TEST_P(LookAlikes, AreNotBelievedWhenTheirFrameIsDamaged) {
       EXPECT_EQ(opened.verdict.hard.term, 7u);
       EXPECT_EQ(opened.shape.last(), 1u);
       const bool sizeIsLost = bytes.size() > 3 || offset == at + offsetof(Frame, size);
-      const bool endIsKnown = withMark || !sizeIsLost || GetParam() == Journal::formatWithSalts;
+      const bool endIsKnown = withMark || !sizeIsLost || GetParam() == Journal::newestFormat;
       EXPECT_EQ(opened.verdict.highWater, endIsKnown ? last : 2);
     }
 }
@@ -199,6 +216,7 @@ TEST_P(LookAlikes, AreNotBelievedWhenTheirFrameIsDamaged) {
 TEST_P(LookAlikes, DoNotTakeThePlaceOfADamagedHeader) {
   append(lookAlikes());
   journal.reset();
+  rewriteInFormat(store, format);
   overwrite(0, std::string(4096, '\0'));
   ASSERT_TRUE(hasBareLookAlikes(store));
   open(data);
@@ -209,7 +227,7 @@ TEST_P(LookAlikes, DoNotTakeThePlaceOfADamagedHeader) {
 }
 
 TEST_F(SmallJournal, DrawsASaltForEachUseOfAFile) {
-  begin(Journal::formatWithSalts);
+  begin(Journal::newestFormat);
   std::set<std::uint64_t> numbers, salts;
   for (int round = 0; round < 12; ++round) {
     append(std::string(large, 'p'));
@@ -226,26 +244,8 @@ TEST_F(SmallJournal, DrawsASaltForEachUseOfAFile) {
   EXPECT_FALSE(salts.contains(0));
 }
 
-// Version 0.2.0 would take the torn frames for the segment of that number.
-TEST_F(SmallJournal, OfFormat4DoesNotRepeatTheNumberOfFramesThatLostTheirHeader) {
-  begin(Journal::formatWithFiles);
-  journal.reset();
-  std::string torn(4096, '\0');
-  addFrame(torn, {.stamp = 2, .step = 4, .offset = 4096, .kind = FrameKind::Cut}, {});
-  torn.resize(32 * 1024);
-  std::ofstream(store / "log" / "segment-2", std::ios::binary) << torn;
-  open(data);
-  append(std::string(large, 'p'));
-  append(std::string(large, 'q'));
-  journal.reset();
-  std::multiset<std::uint64_t> numbers;
-  for (const std::string& bytes : segmentsIn(store))
-    if (const auto frames = searchedIn(bytes); !frames.empty()) numbers.insert(frames.front().stamp);
-  EXPECT_THAT(numbers, testing::ElementsAre(1, 3));
-}
-
 TEST_F(SmallJournal, KeepsWhatItWritesToAFileWhoseMakerWasKilled) {
-  begin(Journal::formatWithSalts);
+  begin(Journal::newestFormat);
   journal.reset();
   VolatileDisk disk(data);
   File made(store / "log" / "segment-2", File::Mode::createOrTruncate);

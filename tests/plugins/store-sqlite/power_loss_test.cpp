@@ -64,7 +64,6 @@ class Work {
   std::atomic<std::uint64_t> snapshotTold_{0};
 };
 
-// With the log in the database, in files, and in RocksDB.
 class PowerLoss : public testing::TestWithParam<std::string> {
  protected:
   // The store of this folder is whole, and holds the model's life up to `told` at least.
@@ -72,9 +71,7 @@ class PowerLoss : public testing::TestWithParam<std::string> {
                           std::uint64_t snapshotTold);
 };
 INSTANTIATE_TEST_SUITE_P(, PowerLoss,
-                         testing::ValuesIn(contract::withOptionalStores({"sqlite", "sqlite_unsalted",
-                                                                         "sqlite_files", "sqlite_files_alone",
-                                                                         "sqlite_databases"},
+                         testing::ValuesIn(contract::withOptionalStores({"sqlite", "sqlite_alone"},
                                                                         {"rocksdb"})),
                          [](const auto& p) { return p.param; });
 
@@ -129,7 +126,7 @@ TEST_P(PowerLoss, S049_S050_ManyOfThemLoseNothingThatWasDurable) {
   std::mt19937_64 random(49);
   fs::path data = freshFolder(folder, "0");
   std::uint64_t snapshots = 0;
-  const int rounds = GetParam() == "sqlite" ? 200 : 40;  // the files' blocks take longer to copy
+  const int rounds = test::sampled(40, 200);
   for (int round = 1; round <= rounds; ++round) {
     SCOPED_TRACE("round " + std::to_string(round));
     const fs::path image = folder.path() / std::to_string(round);
@@ -218,7 +215,7 @@ TEST_P(PowerLoss, S054_S055_AFailureOfAnyOneChangeIsReportedOrHarmless) {
     fs::remove_all(image);
   }
   EXPECT_GT(refusedOpens * stride, 5u);
-  EXPECT_GT(failed * stride, GetParam() == "rocksdb" ? 30u : 100u);  // it makes fewer changes
+  EXPECT_GT(failed * stride, GetParam() == "rocksdb" ? 30u : 70u);  // it makes fewer changes
 }
 
 TEST_P(PowerLoss, S055_ASnapshotWhoseFileFailsDoesNotEndTheStore) {

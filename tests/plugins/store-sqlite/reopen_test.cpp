@@ -17,7 +17,7 @@ using testing::HasSubstr;
 using testing::Key;
 
 TEST_F(Reopen, FindsEverythingAfterAStop) {
-  ASSERT_EQ(start().status, CK_OK);
+  ASSERT_EQ(start().image.format, 6u);
   appendDurably(1, 50, 4);
   ASSERT_EQ(store->submit(BatchOf().hard(6, 77, 33).meta("name", "value").meta("gone", "x")), CK_OK);
   ASSERT_EQ(store->submit(BatchOf().meta("gone", std::nullopt)), CK_OK);
@@ -144,8 +144,7 @@ TEST_F(Reopen, S067_PreviousSnapshotServesWhenTheNewestIsDamagedAndTheLogReaches
   ASSERT_EQ(store->snapshot(20, 1, "twenty"), CK_OK);
   ASSERT_EQ(store->submit(BatchOf().compactTo(10)), CK_OK);
   ASSERT_EQ(store->stop(), CK_OK);
-  for (const auto& f : std::filesystem::directory_iterator(storeFolder() / "snapshots"))
-    if (f.file_size() == 6) std::ofstream(f.path()) << "twentY";
+  std::ofstream(snapshots().at(20)) << "twentY";
   const auto opened = start();
   ASSERT_EQ(opened.status, CK_OK) << opened.error;
   EXPECT_TRUE(opened.repairing());
@@ -232,6 +231,7 @@ TEST_F(Reopen, LongLogsAreCheckpointedAndStayWhole) {
   for (std::uint64_t i = 0; i < 200; ++i) {
     BatchOf batch;
     for (std::uint64_t k = 1; k <= 10; ++k) batch.entry(i * 10 + k, 1, std::string(1000, 'x'));
+    batch.meta("value", std::string(10'000, static_cast<char>(i)));
     ASSERT_EQ(store->submit(batch), CK_OK);
     if (i % 10 == 9) {
       ASSERT_TRUE(store->allDurable());

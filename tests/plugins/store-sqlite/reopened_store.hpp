@@ -10,6 +10,7 @@
 #include <string>
 
 #include "contract/store/store_under_test.hpp"
+#include "old_formats.hpp"
 
 namespace clusterkit::sqlite {
 
@@ -33,9 +34,14 @@ class Reopen : public testing::Test {
     EXPECT_EQ(opened.image.last_index, last);
     EXPECT_EQ(opened.image.high_water_index, highWater);
   }
-  // Each in a batch, and so in a row, of its own.
+  // Each in a transaction of its own.
   void appendOneByOne(std::uint64_t first, std::uint64_t last, std::uint64_t term) {
     for (std::uint64_t i = first; i <= last; ++i) appendDurably(i, i, term);
+  }
+  void stopInFormat(int format, RowLayout layout = {}) {
+    ASSERT_EQ(store->stop(), CK_OK);
+    store.reset();
+    rewriteInFormat(storeFolder(), format, layout);
   }
   std::filesystem::path storeFolder() const { return folder.path() / "store"; }
   // Of a data folder whose store is open; lies inside it.

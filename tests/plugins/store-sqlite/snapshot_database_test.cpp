@@ -1,4 +1,4 @@
-// From feature level 5, each snapshot is a SQLite database of its own.
+// Each snapshot is a SQLite database of its own.
 #include <gmock/gmock.h>
 
 #include <random>
@@ -17,9 +17,8 @@ class SnapshotDatabases : public Reopen {
     ASSERT_EQ(start().status, CK_OK);
     appendDurably(1, 40, 1);
     ASSERT_EQ(store->snapshot(10, 1, "bare"), CK_OK);
-    ASSERT_EQ(store->stop(), CK_OK);
-    store = std::make_unique<contract::StoreUnderTest>("sqlite_databases", folder.path());
-    ASSERT_EQ(store->open().status, CK_OK);
+    stopInFormat(5);
+    ASSERT_EQ(start().status, CK_OK);
   }
   ck_status saveAtOnce(std::uint64_t index, const std::string& bytes) {
     const auto handle = store->snapCreate(index, 1, "three members").value;
@@ -119,7 +118,7 @@ TEST_F(SnapshotDatabases, AreCorruptOrUnchangedAfterAnyFlippedBitOrTruncation) {
   const SnapshotFolder files(folder.path() / "not a URI?#%41");
   files.create();
   const std::string bytes = large.substr(0, 70'000);
-  IncomingSnapshot incoming(files, 1, {sizeof(ck_snap_meta), 0, 20, 1, {}, 0, 0}, SnapshotForm::database);
+  IncomingSnapshot incoming(files, 1, {sizeof(ck_snap_meta), 0, 20, 1, {}, 0, 0});
   incoming.write(bytes);
   const SnapshotRow row = incoming.finish();
   const auto isRefused = [&] {

@@ -36,8 +36,7 @@ class Model {
   ck_hard_state hard_{};
 };
 
-// For the kinds of stores that these tests run on: with the log in the database, in files, and in files
-// where the database has hardly a part in it.
+// With "sqlite_alone", the database has hardly a part in the transactions.
 inline Model::Told toldBy(const std::string& kind) {
   return kind.ends_with("_alone") ? Model::Told::ByLog : Model::Told::ByValue;
 }
