@@ -8,10 +8,15 @@
 #include "cluster/apply/apply_old_results.hpp"
 #include "cluster/apply/apply_restored_owners.hpp"
 #include "cluster/apply/apply_tracking.hpp"
-#include "cluster/apply/restored_state.hpp"
 #include "cluster/model/consul_values.hpp"
 
 namespace clusterkit {
+namespace {
+
+// From this level on, a recovery distrusts locks and grants, and keeps the lost nodes' services.
+constexpr FeatureLevel kGuardedRecoveryLevel = 2;
+
+}  // namespace
 
 Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   ClusterState& state = step.state;

@@ -13,9 +13,6 @@
 
 namespace clusterkit {
 
-// From this level on, a recovery distrusts locks and grants, and keeps the lost nodes or their services.
-inline constexpr FeatureLevel kGuardedRecoveryLevel = 2;
-
 // There is no such life; the text says why.
 class NotRestorable : public std::runtime_error {
  public:
