@@ -9,6 +9,7 @@
 #include "host/instance/host_services.hpp"
 #include "host/instance/plugin_call.hpp"
 #include "host/ports/runtime_fakes.hpp"
+#include "runtime/metrics_registry.hpp"
 #include "runtime/thread_loop.hpp"
 
 namespace clusterkit {
@@ -123,6 +124,20 @@ TEST_F(SimulatedHost, OneMetricNameHasOneKindAndNamesAreBounded) {
   EXPECT_EQ(faults.total(), 1U);
   for (int i = 0; i < 300; ++i) host.count(("name" + std::to_string(i)).c_str());
   EXPECT_EQ(faults.total(), 1U + 300 - 255);
+}
+
+TEST_F(SimulatedHost, AMetricHasOneNameWithTheKindOnceAndTotalForACounter) {
+  MetricsRegistry registry;
+  HostServices measured({"store", "fake", "store"}, {loop, workers, log, registry, faults, tokens}, {});
+  const Host store(measured.table());
+  store.count("store_commits");
+  store.count("syncs_total");
+  store.gauge("size", 1);
+  std::vector<std::string> names;
+  for (const MetricFamily& family : registry.families())
+    if (family.name.starts_with("clusterkit_store_")) names.push_back(family.name);
+  EXPECT_THAT(names, testing::ElementsAre("clusterkit_store_commits_total", "clusterkit_store_size",
+                                          "clusterkit_store_syncs_total"));
 }
 
 TEST(HostOfThreads, CloseWaitsForWorkThatIsRunning) {
