@@ -123,7 +123,7 @@ class SimulatedCluster:
                 return True
             case Copied():
                 return self.report(report.partition, node, report.order)
-            case CopiedBatch() if self.index % 4:  # Some batches fail, so that copies are also reported singly.
+            case CopiedBatch() if self.index % 4:  # Some batches fail, so copies are also reported singly.
                 for copied in report.copies:
                     self.take(node, copied)
                 return True
