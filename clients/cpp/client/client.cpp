@@ -5,6 +5,7 @@
 
 #include "base/units.hpp"
 #include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/map_follower.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "clients/cpp/client/value_json.hpp"
