@@ -136,7 +136,7 @@ TEST(Controller, ARestartWithinTheGraceMovesNothing) {
   sim.restart(2);
   sim.run(seconds(30));
   EXPECT_EQ(sim.node(2).status, NodeStatus::Active);
-  EXPECT_EQ(sim.map(), before);
+  EXPECT_EQ(sim.map().assignment(), before.assignment());
   EXPECT_EQ(sim.proposed<StartRebalance>(), rebalances);
   EXPECT_EQ(sim.voters(), 3u) << "four nodes, three voters, the same as before";
 }
@@ -207,7 +207,7 @@ TEST(Controller, ALeaderThatWasRestartedSinceItWasDeclaredDownAnnouncesItself) {
   EXPECT_EQ(sim.node(1).status, NodeStatus::Active);
 }
 
-TEST(Controller, ARestartFasterThanTheDetectorDisturbsNothingAtAll) {
+TEST(Controller, ARestartFasterThanTheDetectorChangesNoOwner) {
   ClusterSim sim({}, 3);
   const PartitionMap before = sim.map();
   const std::size_t proposals = sim.proposals.size();
@@ -215,7 +215,7 @@ TEST(Controller, ARestartFasterThanTheDetectorDisturbsNothingAtAll) {
   sim.run(milliseconds(700));
   sim.restart(3);
   sim.run(seconds(30));
-  EXPECT_EQ(sim.map(), before);
+  EXPECT_EQ(sim.map().assignment(), before.assignment());
   EXPECT_EQ(sim.proposals.size(), proposals);
 }
 

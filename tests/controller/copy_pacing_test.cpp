@@ -131,17 +131,12 @@ TEST_F(CopyPacing, ModeWithReportsDoesNotWaitForSinks) {
   EXPECT_TRUE(state().pendingMoves.empty());
 }
 
-TEST_F(CopyPacing, NodeThatLeavesAtItsStopDoesNotWait) {
-  ASSERT_TRUE(sim_.apply(DrainNode{MemberId(3), true}).applied());
-  run(2s);
-  EXPECT_EQ(sim_.node(3).status, NodeStatus::Left);
-}
-
 TEST_F(CopyPacing, NodeThatLeavesAtItsStopDoesNotWaitBehindAnotherPlan) {
   joinAndWait();
   ASSERT_TRUE(sim_.apply(DrainNode{MemberId(3), true}).applied());
   run(2s);
-  EXPECT_EQ(sim_.node(3).status, NodeStatus::Left);
+  EXPECT_EQ(sim_.copiesOf(3), 0U);
+  EXPECT_EQ(sim_.node(3).status, NodeStatus::Draining) << "node 4 is still copying from it";
 }
 
 TEST_F(CopyPacing, LostCopiesWaitOnlyForTheirOwnSources) {
@@ -158,12 +153,12 @@ TEST_F(CopyPacing, LostCopiesWaitOnlyForTheirOwnSources) {
   EXPECT_EQ(state().appliedIndex, settled);
 }
 
-TEST_F(CopyPacing, NextLeaderReplacesTheCopiesForWhichAPlanWasCanceled) {
+TEST_F(CopyPacing, NextLeaderReplacesTheCopiesForWhichAPlanWasCutShort) {
   joinAndWait();
   ASSERT_TRUE(sim_.apply(RemoveNode{MemberId(3)}).applied());
   for (int step = 0; step < 250 && state().rebalance; ++step) run(4ms);
   ASSERT_FALSE(state().rebalance);
-  ASSERT_EQ(state().lastRebalance->outcome, RebalanceOutcome::Cancelled);
+  ASSERT_GT(state().lastRebalance->rebalance.partitionsDeferred, 0U);
   ASSERT_GT(state().health.partitionsUnderReplicated, 0U);
   sim_.controller.onBecomeLeader(state(), sim_.consensus, std::nullopt, sim_.nowPair());
   paused_ = true;

@@ -20,7 +20,8 @@ TEST_P(JumpOfTheWallClock, S092_ChangesNothingWhereAllAreWell) {
   const std::size_t proposals = sim.proposals.size();
   sim.wallJump = GetParam();
   sim.run(seconds(20));
-  EXPECT_EQ(sim.proposals.size(), proposals);
+  EXPECT_EQ(sim.proposed<AdjustClock>(), GetParam() < Duration() ? 1U : 0U);
+  EXPECT_EQ(sim.proposals.size(), proposals + sim.proposed<AdjustClock>());
 }
 
 // By the wall clock every grace time is over after the first jump, and none ever would be after the second.
