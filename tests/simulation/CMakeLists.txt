@@ -1,7 +1,7 @@
 # Whole clusters in one thread from a seed: README.md.
 clusterkit_test_library(linearizability SOURCES invariants/linearizability.cpp)
 
-clusterkit_glob(parts applications engine gray groups growth moves swap world workloads invariants)
+clusterkit_glob(parts applications engine gray groups growth migration moves swap world workloads invariants)
 list(FILTER parts EXCLUDE REGEX "/linearizability(_test)?.cpp$")
 clusterkit_test_library(simulation_parts
   LINK linearizability simulated_loop simulated_stores clusterkit_client clusterkit_controller clusterkit_facade clusterkit_swap clusterkit_application clusterkit_moves raft_core etcd_log)

@@ -67,7 +67,7 @@ void Cluster::found() {
 }
 
 void Cluster::foundBy(MemberId first) {
-  if (!propose(CreateCluster{plan_.facts, nodeSpecIn(plan_, first, 1)})) return;
+  if (!propose(CreateCluster{plan_.facts, nodeSpecIn(plan_, first, 1), plan_.level})) return;
   for (std::size_t i = 1; i < plan_.nodes; ++i) join(add());
   if (verdict_.holds() && voters(*leader()).size() != plan_.nodes)
     verdict_.broken("ClusterIsFounded", "not all members became voters");
@@ -112,9 +112,19 @@ void Cluster::join(MemberId member) {
   propose(SetNodeStatus{member, 0, NodeStatus::Active, {}, {}, {}});
 }
 
+void Cluster::appendAsOldVersion(SimNode& leader, CommandBody body) {
+  const Command command{{leader.member(), 0, 1}, leader.loop().wall(), {}, std::move(body)};
+  leader.coordinator().consensus().propose(encodeCommand(command), [](const CallOutcome&) {});
+}
+
 bool Cluster::propose(CommandBody body) {
   SimNode* const leading = leader();
   if (leading == nullptr) return false;
+  if (runsOldVersion()) {
+    const LogIndex before = leading->coordinator().current().appliedIndex;
+    appendAsOldVersion(*leading, std::move(body));
+    return runUntil([&] { return leading->coordinator().current().appliedIndex > before; }, kStepPatience);
+  }
   auto result = std::make_shared<std::optional<WriteResult>>();
   leading->coordinator().propose(std::move(body), {}, scheduler_.now() + kStepPatience,
                                  [result](WriteResult r) { *result = std::move(r); });
@@ -209,7 +219,7 @@ MemberId Cluster::add() {
 }
 
 void Cluster::start(MemberId member) {
-  if (node(member) != nullptr || disk(member).unreadable) return;
+  if (node(member) != nullptr || disk(member).unreadable || member == keptDown) return;
   const std::vector<MemberId> everybody = members();
   const NodeParts parts{plan_,   scheduler_,         network_,   dice_,  trace_,
                         oracle_, somebodyLostPower_, calmSinks_, etcd(), &secondNetwork_};

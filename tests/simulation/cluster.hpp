@@ -33,6 +33,10 @@ class Cluster {
   MemberId add();  // a new member with an empty disk, running
   // The present run of the member asks, through a node that runs, to be taken in by the leader's duties.
   void askToJoin(MemberId member, SimNode& asked, DutyAnswer answer);
+  // Returns true while the cluster imitates a release below kOldestLiveLevel, whose leader has no duties.
+  bool runsOldVersion() const { return plan_.level < kOldestLiveLevel && !plan_.duties; }
+  // Appends to the log as that release's leader would. Today's coordinator proposes nothing at such a level.
+  void appendAsOldVersion(SimNode& leader, CommandBody body);
   void start(MemberId member);
   void kill(MemberId member);
   // Members whose disk does not open any more leave the consensus: for a cluster in which nothing else is
@@ -59,6 +63,7 @@ class Cluster {
 
   // Called when a node has lost its power, after its disk has lost what was not synced.
   std::function<void(MemberId)> onLoss;
+  MemberId keptDown;  // start() does not start this member.
 
  private:
   void buryTheDead();

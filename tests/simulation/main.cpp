@@ -1,5 +1,5 @@
 // The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd|swap] [--gray]
-// [--applications] [--growth] [--moves] [--until-broken] [--trace]
+// [--applications] [--growth] [--migrations] [--moves] [--until-broken] [--trace]
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -10,6 +10,7 @@
 #include "simulation/applications/application_run.hpp"
 #include "simulation/gray/gray_run.hpp"
 #include "simulation/growth/growth_run.hpp"
+#include "simulation/migration/migration_run.hpp"
 #include "simulation/moves/move_run.hpp"
 #include "simulation/simulation.hpp"
 
@@ -23,12 +24,13 @@ struct Arguments {
   Backend backend = Backend::Raft;
   bool untilBroken = false;
   bool onlyGray = false, onlyApplications = false, onlyGrowth = false, onlyMoves = false;
+  bool onlyMigrations = false;
 };
 
 [[noreturn]] void usage(std::string_view wrong) {
   std::cerr << "clusterkit_sim: '" << wrong
             << "': expected --seed S, --seeds N, --consensus raft|etcd|swap, --gray, --applications, "
-               "--growth, --moves, --until-broken and --trace\n";
+               "--growth, --migrations, --moves, --until-broken and --trace\n";
   std::exit(2);
 }
 
@@ -50,6 +52,8 @@ Arguments parse(int argc, char** argv) {
       arguments.onlyApplications = true;
     else if (name == "--growth")
       arguments.onlyGrowth = true;
+    else if (name == "--migrations")
+      arguments.onlyMigrations = true;
     else if (name == "--moves")
       arguments.onlyMoves = true;
     else if (name == "--trace")
@@ -88,6 +92,8 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
   print("terms", static_cast<double>(sum.terms));
   print("changes", static_cast<double>(sum.changes));
   print("swaps", static_cast<double>(sum.swaps));
+  print("upgrades", static_cast<double>(sum.upgrades));
+  print("migrations", static_cast<double>(sum.migrations));
   print("transfers", static_cast<double>(sum.transfers));
   print("requests", static_cast<double>(sum.requests));
   print("locks", static_cast<double>(sum.locks));
@@ -133,6 +139,7 @@ int main(int argc, char** argv) {
   const auto run = arguments.onlyGray           ? simulateGray
                    : arguments.onlyApplications ? simulateApplications
                    : arguments.onlyGrowth       ? simulateGrowth
+                   : arguments.onlyMigrations   ? simulateMigration
                    : arguments.onlyMoves        ? simulateMoves
                                                 : simulate;
   for (std::uint64_t seed = arguments.first; seed < arguments.first + arguments.count; ++seed) {

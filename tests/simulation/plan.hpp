@@ -66,6 +66,8 @@ struct Plan {
   std::optional<EnginePlan> engine;
   bool swaps = false;  // The cluster begins on Raft, and changes its plugins again and again.
   ClusterFacts facts;
+  // The cluster is bootstrapped at this level. Its first members know no higher one until they restart.
+  FeatureLevel level = kNewestLevel;
 
   std::size_t clients = 3, keys = 2;
   std::uint32_t readPercent = 40;  // of what they do

@@ -11,6 +11,7 @@
 #include "simulation/groups/worker_fleet.hpp"
 #include "simulation/growth/growth_run.hpp"
 #include "simulation/invariants/convergence.hpp"
+#include "simulation/migration/migration_run.hpp"
 #include "simulation/moves/move_run.hpp"
 #include "simulation/swap/swap_operator.hpp"
 #include "simulation/workloads/clients.hpp"
@@ -19,6 +20,7 @@
 #include "simulation/workloads/lockers.hpp"
 #include "simulation/workloads/operator.hpp"
 #include "simulation/workloads/requests.hpp"
+#include "simulation/workloads/rolling_upgrade.hpp"
 #include "simulation/workloads/sink_orders.hpp"
 #include "simulation/workloads/stores.hpp"
 #include "simulation/workloads/transactors.hpp"
@@ -77,6 +79,7 @@ class Run {
     r.terms = cluster_.oracle().terms();
     r.changes = operator_.changes();
     r.swaps = swaps_.finished();
+    r.upgrades = upgrade_.isFinished() ? 1 : 0;
     r.transfers = operator_.transfers();
     r.requests = requests_.taken();
     r.locks = lockers_.acquired();
@@ -109,6 +112,7 @@ class Run {
     sinkOrders_.begin();
     stores_.begin();
     swaps_.begin();
+    upgrade_.begin();
     if (workers_) workers_->begin();
     nemesis_.begin();
     if (engineNemesis_) engineNemesis_->begin();
@@ -123,6 +127,7 @@ class Run {
     sinkOrders_.stop();
     stores_.stop();
     swaps_.stop();
+    upgrade_.stop();
     if (workers_) workers_->calmDown();
   }
 
@@ -184,6 +189,7 @@ class Run {
   std::optional<WorkerFleet> workers_;
   Nemesis nemesis_;
   SwapOperator swaps_{cluster_};
+  RollingUpgrade upgrade_{cluster_};
   std::optional<EngineNemesis> engineNemesis_;
   std::optional<std::size_t> stoppedByRewind_;
   std::size_t tooHard_ = 0;
@@ -204,6 +210,8 @@ void SeedResult::add(const SeedResult& other) {
   terms += other.terms;
   changes += other.changes;
   swaps += other.swaps;
+  upgrades += other.upgrades;
+  migrations += other.migrations;
   transfers += other.transfers;
   requests += other.requests;
   locks += other.locks;
@@ -226,7 +234,11 @@ void SeedResult::add(const SeedResult& other) {
 }
 
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Backend backend) {
-  const Plan plan(seed, backend);
+  Plan plan(seed, backend);
+  if (plan.mixesVersions) {
+    plan.level = kOldestLiveLevel;
+    if (plan.duties) plan.duties->finishUpgradeAfter = 100ms;
+  }
   SeedResult result = [&] {
     Run run(plan, echo);
     run.run();
@@ -235,6 +247,7 @@ SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Bac
   const auto secondRun = hasGrayRun(seed)          ? simulateGray
                          : hasApplicationRun(seed) ? simulateApplications
                          : hasGrowthRun(seed)      ? simulateGrowth
+                         : hasMigrationRun(seed)   ? simulateMigration
                          : hasMoveRun(seed)        ? simulateMoves
                                                    : nullptr;
   if (result.violation || plan.swaps || secondRun == nullptr) return result;

@@ -25,6 +25,7 @@ struct SeedResult {
   // What was reached, to see that a run was worth something.
   std::size_t answered = 0, committed = 0, terms = 0, changes = 0, transfers = 0, swaps = 0, requests = 0,
               locks = 0;
+  std::size_t upgrades = 0, migrations = 0;  // These count the runs in which they were finished.
   std::size_t transactions = 0;            // answered
   std::size_t deliveries = 0, orders = 0;  // to hook sinks, and of those who hold them
   std::size_t grants = 0, fenced = 0;      // on which work began; writes of workers that were refused
@@ -43,7 +44,7 @@ struct SeedResult {
   void add(const SeedResult& other);
 };
 
-// Includes the seed's gray, application, growth or move run, if it has one. A failure's last steps go to `out`.
+// Includes the seed's second run, such as a gray run, if it has one. A failure's last steps go to `out`.
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent,
                     Backend backend = Backend::Raft);
 

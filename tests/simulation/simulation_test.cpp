@@ -93,6 +93,8 @@ TEST_P(SimulatedSeeds, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   EXPECT_GT(sum.terms, 2 * seeds);
   EXPECT_GT(sum.changes, seeds / 2);
   EXPECT_GT(sum.transfers, seeds / 4);
+  EXPECT_GT(sum.upgrades, seeds / 10);
+  EXPECT_GT(sum.migrations, seeds / 20);
   EXPECT_GT(sum.deliveries, 10 * seeds);
   EXPECT_GT(sum.orders, seeds / 10);
   EXPECT_GT(sum.locks, seeds / 10);

@@ -126,7 +126,6 @@ void WorkerFleet::finish() {
 }
 
 void WorkerFleet::endureLastingFault() {
-  if (cluster_.leader()->coordinator().current().level < kWorkerHealthLevel) return;
   start(plan_.ids);  // This worker is healthy.
   const std::vector<WorkerProcess*> all = staying();
   WorkerProcess& victim = **std::ranges::find_if(all, &WorkerProcess::works);

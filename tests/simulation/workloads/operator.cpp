@@ -110,6 +110,7 @@ void Operator::mendLater(MemberId member) {
 }
 
 void Operator::propose(SimNode& leader, CommandBody body) {
+  if (cluster_.runsOldVersion()) return cluster_.appendAsOldVersion(leader, std::move(body));
   leader.coordinator().propose(
       std::move(body), {}, cluster_.scheduler().now() + 2s, [](WriteResult) {}, Route::HereOnly);
 }

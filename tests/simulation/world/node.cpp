@@ -10,13 +10,14 @@ NodeSpec nodeSpecOf(MemberId member, std::uint64_t boot) {
   spec.member = member;
   spec.boot = boot;
   spec.httpAddress = spec.transportAddress = "member-" + std::to_string(member.value);
-  spec.version = versionWithLevel("0.2.0", kNewestLevel);
+  spec.version = versionWithLevel("0.9.0", kNewestLevel);
   spec.weight = static_cast<std::uint32_t>(1 + boot % 3);  // a restart may bring another configuration
   return spec;
 }
 
 NodeSpec nodeSpecIn(const Plan& plan, MemberId member, std::uint64_t boot) {
   NodeSpec spec = nodeSpecOf(member, boot);
+  if (boot == 1 && member.value <= plan.nodes) spec.version = versionWithLevel("0.9.0", plan.level);
   if (plan.hostsPrograms)
     spec.services = {{"store-0", "", "host", static_cast<std::uint32_t>(member.value), {}, {}}};
   return spec;

@@ -49,7 +49,7 @@ struct NodeIdentity {
 
 // What it says of itself when it joins, or comes back.
 NodeSpec nodeSpecOf(MemberId member, std::uint64_t boot);
-// Adds the service of the programs, if the plan has any. Its port is the number of the member.
+// Applies Plan::level, and adds the service of the plan's programs. Its port is the number of the member.
 NodeSpec nodeSpecIn(const Plan& plan, MemberId member, std::uint64_t boot);
 
 class SimNode final : private ConsensusListener, private ClusterObserver {
