@@ -5,24 +5,20 @@
 
 namespace clusterkit {
 
+namespace utf = boost::locale::utf;
+
 Utf8Character firstUtf8Character(std::string_view bytes) noexcept {
-  namespace utf = boost::locale::utf;
   auto end = bytes.begin();
   const utf::code_point point = utf::utf_traits<char>::decode(end, bytes.end());
-  if (point == utf::illegal || point == utf::incomplete) return {};
+  if (!utf::is_valid_codepoint(point)) return {};
   return {point, static_cast<std::size_t>(end - bytes.begin())};
 }
 
 bool isUtf8(std::string_view bytes) noexcept {
-  for (;;) {
-    const auto isAscii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
-    const auto other = std::find_if_not(bytes.begin(), bytes.end(), isAscii);
-    bytes.remove_prefix(static_cast<std::size_t>(other - bytes.begin()));
-    if (bytes.empty()) return true;
-    const std::size_t length = utf8SequenceLength(bytes);
-    if (length == 0) return false;
-    bytes.remove_prefix(length);
-  }
+  const auto isAscii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
+  for (auto at = bytes.begin(); (at = std::find_if_not(at, bytes.end(), isAscii)) != bytes.end();)
+    if (!utf::is_valid_codepoint(utf::utf_traits<char>::decode(at, bytes.end()))) return false;
+  return true;
 }
 
 std::string cutUtf8(std::string_view bytes, std::size_t limit) {

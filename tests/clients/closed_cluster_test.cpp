@@ -113,7 +113,8 @@ TEST_P(ClosedCluster, NamesATokenFileThatHasNoTokenWithoutShowingIt) {
                                      field("token_file", file("no-token")) + "}");
     EXPECT_TRUE(response->has("error")) << saved;
     EXPECT_THAT(response->optValue<std::string>("message", ""),
-                AllOf(HasSubstr("no-token"), Not(HasSubstr("secret"))));
+                AllOf(HasSubstr(saved.starts_with('\xFF') ? "no-token is in UTF-16" : "no-token"),
+                      Not(HasSubstr("secret"))));
   }
 }
 

@@ -184,6 +184,9 @@ func Read(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if strings.HasPrefix(string(text), "\xFF\xFE") || strings.HasPrefix(string(text), "\xFE\xFF") {
+		return "", fmt.Errorf("%s is in UTF-16; save it as UTF-8", name)
+	}
 	if len(text) > maxTokenFileSize {
 		text = nil
 	}

@@ -76,6 +76,8 @@ def read_token(file: File) -> str:
     """Returns the token in a file. Raises OSError if it is unreadable, and ValueError if it has none."""
     with open(file, "rb") as opened:
         content = opened.read(_MAX_TOKEN_FILE_SIZE + 1)
+    if content.startswith((b"\xff\xfe", b"\xfe\xff")):
+        raise ValueError(f"{os.fspath(file)} is in UTF-16; save it as UTF-8")
     text = content.decode("utf-8", "replace") if len(content) <= _MAX_TOKEN_FILE_SIZE else ""
     return checked_token(text, f"the token in {os.fspath(file)}")
 
