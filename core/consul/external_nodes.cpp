@@ -177,7 +177,7 @@ void ExternalNodes::remove(http::Call& call) const {
   fields.allowOnly(std::string(kCatalogFields) + "ServiceID CheckID");
   requireDatacenter(fields.text("Datacenter"), datacenter_);
   const auto state = api_.reader.state();
-  const std::string node = parseNodeName(fields, *state);
+  const std::string node = spellingOfNode(*state, fields.text("Node"));
   const std::string service = fields.text("ServiceID"), check = fields.text("CheckID");
   if (node.empty()) http::refuseRequest("Must provide node");
   const auto respond = [](const Outcome& outcome) {

@@ -43,7 +43,7 @@ TEST_F(KvCommand, SaysWhatItTakes) {
 TEST_F(KvCommand, RefusesAFenceThatIsIncompleteOrNotHeld) {
   run("kv put", {"lock", "me"});
   EXPECT_THAT(refusalOf<RequestRefused>("kv delete", {"lock", "--lock", "job", "--lock-index", "7"}),
-              HasSubstr("(lock_lost)"));
+              HasSubstr("(fenced)"));
   EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "you", "--epoch", "7"}), HasSubstr("needs --group"));
   EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "you", "--group", "mail"}),
               HasSubstr("--epoch is missing"));
