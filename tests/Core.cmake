@@ -55,7 +55,7 @@ clusterkit_test(api_test LABEL unit FOLDERS api api/common api/groups api/data a
 clusterkit_test(values_test LABEL unit FOLDERS cluster/apply/values api/values LINK clusterkit_http_test_support clusterkit_test_support)
 clusterkit_test(consul_test LABEL unit FOLDERS pattern consul/filter consul LINK clusterkit_consul clusterkit_http_test_support clusterkit_test_support)
 
-clusterkit_test(config_test LABEL unit FOLDERS config datadir LINK clusterkit_node)
+clusterkit_test(config_test LABEL unit FOLDERS config datadir SOURCES config/config_sample.cpp LINK clusterkit_node)
 target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config"
   CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(config_test store-memory store-sqlite)

@@ -132,7 +132,7 @@ TEST_F(GroupCommand, KeepsNamesText) {
 
 TEST_F(GroupCommand, LooksUpAKeyInAGroup) {
   EXPECT_THAT(run("lookup user:1 --group mail", {}), HasSubstr(R"({"group":"mail",)"));
-  EXPECT_THAT(run("lookup --group", {}), HasSubstr(R"({"keys":[{"key":"--group",)"));
+  EXPECT_THAT(run("lookup -- --group", {}), HasSubstr(R"({"keys":[{"key":"--group",)"));
 }
 
 TEST_F(GroupCommand, SaysWhatIsWrong) {

@@ -24,7 +24,7 @@ TEST_F(KvCommand, ALockGoesToTheFirstWhoAsks) {
 }
 
 TEST_F(KvCommand, AValueMayLookLikeTheOption) {
-  run("kv put", {"lock", "--cas"});
+  run("kv put", {"--", "lock", "--cas"});
   EXPECT_EQ(value(), "--cas");
 }
 

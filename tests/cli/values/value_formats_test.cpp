@@ -66,7 +66,7 @@ TEST(ExportFormat, NamesTheEntryThatIsWrong) {
             "file, entry 2: the value of 'b' is not valid Base64");
   EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"soon"}])"), HasSubstr("ttl 'soon'"));
   EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"0s"}])"), HasSubstr("1ms to 8760h"));
-  EXPECT_THAT(problemOfExport(R"([{"key":"a"} {}])"), HasSubstr("expected ',' or ']'"));
+  EXPECT_THAT(problemOfExport(R"([{"key":"a"} {}])"), HasSubstr("the JSON is invalid"));
   for (const char* text : {"", "{}", "[1]", "[{\"key\":\"a\",\"value\":\"\"}"})
     EXPECT_THAT(problemOfExport(text), StartsWith("file is not an export")) << text;
 }
