@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/locks/contender.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "http/common/query.hpp"

@@ -35,7 +35,8 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
       at(member).hear({.epoch = Epoch(epoch),
                        .partitions = {{Epoch(epoch), primary, {A, B, C}, {A, B, C}, {}}},
                        .cluster = ClusterId(1),
-                       .nodes = {{A, "a"}, {B, "b"}, {C, "c"}}});
+                       .nodes = {{A, "a"}, {B, "b"}, {C, "c"}},
+                       .stores = {{A, {.run = 1}}, {B, {.run = 1}}, {C, {.run = 1}}}});
   }
   // Until heal() nothing that `from` sends arrives at `to`.
   void cut(MemberId from, MemberId to) { cut_ = {from, to}; }
