@@ -324,6 +324,7 @@ ClusterResponse askCluster(Source& client, const Connect& connect, Topology topo
     alone.address = client.address();
   }
   readConsensus(status, cluster);
+  if (const auto summary = status.object("cluster")) cluster.migrating = summary->flag("migrating") == true;
   // The leader has the newest data. Its index is read before those of the others, so a node with a lower one
   // lags.
   const auto leader = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),

@@ -236,9 +236,13 @@ Subject versionsOf(const ClusterResponse& cluster) {
   Subject subject{"versions", "feature level " + std::to_string(cluster.level), {}};
   if (cluster.newestLevel <= cluster.level) return subject;
   const std::set<std::string> older(cluster.notUpgraded.begin(), cluster.notUpgraded.end());
-  subject.findings.push_back(
-      older.empty() ? "all nodes are upgraded: clusterkit upgrade finish, or wait until the leader does it"
-                    : allOf(older) + " not upgraded yet: continue with docs/operate/upgrade.md");
+  if (cluster.migrating)
+    subject.findings.push_back("this node is migrating older data, and serves no clients" +
+                               (older.empty() ? "" : ": upgrade or stop " + allOf(older)));
+  else
+    subject.findings.push_back(
+        older.empty() ? "all nodes are upgraded: clusterkit upgrade finish, or wait until the leader does it"
+                      : allOf(older) + " not upgraded yet: continue with docs/operate/upgrade.md");
   return subject;
 }
 
@@ -259,6 +263,7 @@ Subject quotasOf(const ClusterResponse& cluster) {
 }  // namespace
 
 std::vector<Subject> diagnose(const ClusterResponse& cluster) {
+  if (cluster.migrating) return {leaderOf(cluster), versionsOf(cluster)};
   std::vector<Subject> all{nodesOf(cluster), leaderOf(cluster)};
   if (!cluster.engine || !cluster.engine->quorumOutside) all.push_back(votersOf(cluster));
   if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));

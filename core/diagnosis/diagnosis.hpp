@@ -174,6 +174,7 @@ struct ClusterResponse {
   // The cluster knows some application stores. Some have started through copy hooks, or by themselves.
   bool hasApplications = false, hasHookApplications = false, hasOwnApplications = false;
   std::uint64_t level = 0, newestLevel = 0;
+  bool migrating = false;  // The node that was asked serves neither its members nor its partitions yet.
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
   std::vector<QuotaResponse> quotas;
 };

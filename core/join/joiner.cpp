@@ -107,7 +107,11 @@ bool Joiner::tryAll() {
     }
     const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});
-    if (seen != nullptr && !seen->founder && trySeed(seed)) return true;
+    if (seen == nullptr || seen->founder) continue;
+    if (const auto tooOld = whyNotBeside(*seen))
+      refusal_ = tooOld;
+    else if (trySeed(seed))
+      return true;
   }
   if (abort_->aborted()) return true;
   if (request_.mayFound && answers_.expects) answers_.expects(bootstrapSeedAmong(answers, request_.self));

@@ -11,6 +11,7 @@ import json
 import os
 import pathlib
 import signal
+import subprocess
 import sys
 import tarfile
 import tempfile
@@ -120,9 +121,14 @@ class StoredClusters(MigrationTest):
                 first, dead, lagging = three
                 first.start()
                 eventually(lambda: (first.status()["cluster"] or {}).get("migrating"), "the node says that it migrates")
-                for method, target in [("PUT", "/v1/kv/early"), ("GET", "/cluster"), ("GET", "/readyz")]:
+                for method, target in [("PUT", "/v1/kv/early"), ("GET", "/cluster"), ("GET", "/ready")]:
                     self.assertRegex(refusal(first, method, target), "^503 .*is migrating.*node-2")
                 self.assertLess(first.request("GET", "/v1/upgrade")["level"], 7)
+                check = subprocess.run([f"{BUILD}/bin/clusterkit", "--address", first.address, "check"],
+                                       capture_output=True, text=True)
+                self.assertEqual(check.returncode, 1)
+                self.assertRegex(check.stdout, "is migrating.*node-2")
+                self.assertNotRegex(check.stdout, "(?m)^ok")
                 lagging.start()
                 self.expect_migrated([first, lagging])
                 self.assertRegex(refusal(first, "GET", "/v1/kv/early"), "^404")
