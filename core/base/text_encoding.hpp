@@ -12,9 +12,9 @@ struct EncodingError : std::invalid_argument {
   std::size_t line;  // The line with the error, counted from 1.
 };
 
-// Returns the text in UTF-8 without a byte-order mark. Bytes with the mark of UTF-16 are read as that, and all others
-// in `encoding`, which is a name of iconv(1) in lower case. Throws EncodingError if the encoding is unknown or the bytes are not
-// valid in it. UTF-8 is passed on unchecked.
+// Returns the text in UTF-8 without a byte-order mark. Bytes with the mark of UTF-16 are read as that, and
+// all others in `encoding`, which is a name of iconv(1) in lower case. Throws EncodingError if the encoding
+// is unknown or the bytes are not valid in it. UTF-8 is passed on unchecked.
 std::string decodeText(std::string_view bytes, std::string encoding = "utf-8");
 
 // Returns whether the bytes begin with a byte-order mark of UTF-16, as Windows writes one.

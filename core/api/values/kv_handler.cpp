@@ -15,7 +15,7 @@ namespace clusterkit::http {
 namespace {
 
 constexpr const char* kTtlHeader = "X-ClusterKit-Ttl";
-// A valid transaction has about 1,200 JSON values at most. One that is somewhat too long gets a better message.
+// A valid transaction has at most 1,200 JSON values. The margin lets a longer one get a better message.
 constexpr std::size_t kMaxTransactionValues = 16384;
 constexpr std::size_t kMaxTransactionBody = 2 * kMaxTransactionBytes;  // room for base64 and escapes
 constexpr std::size_t kPageBytes = 4 * 1024 * 1024;                    // of the values in a list
