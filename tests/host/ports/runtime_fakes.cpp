@@ -38,9 +38,17 @@ ck_config configOf(void* script, const char* instance) {
   return config;
 }
 
+static const void* tablesOfFakeStore(void* instance, const char* id) noexcept {
+  static constexpr ck_store_upgrade_1 upgrade{
+      sizeof(ck_store_upgrade_1), 0, [](void* self, std::uint64_t level) noexcept {
+        static_cast<sdk::Instance<FakeStore>*>(self)->object.script.levels.push_back(level);
+      }};
+  return std::string_view(id) == CK_STORE_UPGRADE ? &upgrade
+                                                  : sdk::StoreTraits<FakeStore>::iface(instance, id);
+}
 const ck_component& storeComponent() {
-  static constexpr ck_component component = sdk::component<FakeStore, sdk::StoreTraits<FakeStore>::iface>(
-      CK_STORE_KIND, "fake", "a test's store", "1", 0);
+  static constexpr ck_component component =
+      sdk::component<FakeStore, tablesOfFakeStore>(CK_STORE_KIND, "fake", "a test's store", "1", 0);
   return component;
 }
 const ck_component& transportComponent() {

@@ -36,6 +36,7 @@ struct StoreScript {
   bool answersOpen = true, answersStop = true;
   std::vector<std::uint64_t> seqs;  // as they were submitted
   std::map<std::string, std::string> meta;
+  std::vector<std::uint64_t> levels;  // The feature levels that the store was told.
 };
 
 struct TransportScript {

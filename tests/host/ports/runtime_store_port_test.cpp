@@ -51,6 +51,11 @@ struct StorePortOfNode : ::testing::Test {
   std::vector<std::string> ended;
 };
 
+TEST_F(StorePortOfNode, TellsTheStoreEachRiseOfTheFeatureLevelOnce) {
+  for (const std::uint64_t level : {7u, 7u, 6u, 8u}) node.stack->store().levelReached(level);
+  EXPECT_THAT(node.store.levels, ElementsAre(7, 8));
+}
+
 TEST_F(StorePortOfNode, TwoClientsShareOneSequenceAndEachHearsItsOwnNumbers) {
   EXPECT_EQ(submit(1), CK_OK);
   node.stack->store().putMeta("core.a", "1", note("a"));
