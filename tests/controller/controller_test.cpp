@@ -126,6 +126,13 @@ TEST(Controller, ADeadNodeIsDownAndItsReplicasPromotedWithinThreeSecondsButNothi
   for (const std::uint64_t n : {1u, 3u, 4u}) EXPECT_EQ(sim.copiesOf(n), 32u);
 }
 
+// The order may differ, because a restarted node becomes the last owner while it catches up.
+void expectSameOwners(const ClusterSim& sim, const PartitionMap& before) {
+  for (const auto& entry : sim.state().nodes)
+    EXPECT_EQ(sim.map().ownedBy(entry.value->spec.member), before.ownedBy(entry.value->spec.member))
+        << entry.key;
+}
+
 TEST(Controller, ARestartWithinTheGraceMovesNothing) {
   ClusterSim sim({}, 4);
   const std::size_t rebalances = sim.proposed<StartRebalance>();
@@ -136,7 +143,7 @@ TEST(Controller, ARestartWithinTheGraceMovesNothing) {
   sim.restart(2);
   sim.run(seconds(30));
   EXPECT_EQ(sim.node(2).status, NodeStatus::Active);
-  EXPECT_EQ(sim.map().assignment(), before.assignment());
+  expectSameOwners(sim, before);
   EXPECT_EQ(sim.proposed<StartRebalance>(), rebalances);
   EXPECT_EQ(sim.voters(), 3u) << "four nodes, three voters, the same as before";
 }
@@ -215,7 +222,7 @@ TEST(Controller, ARestartFasterThanTheDetectorChangesNoOwner) {
   sim.run(milliseconds(700));
   sim.restart(3);
   sim.run(seconds(30));
-  EXPECT_EQ(sim.map().assignment(), before.assignment());
+  expectSameOwners(sim, before);
   EXPECT_EQ(sim.proposals.size(), proposals);
 }
 

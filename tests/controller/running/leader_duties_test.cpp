@@ -153,6 +153,9 @@ TEST_F(Duties, RebalanceDoesNotUseAPlanWhoseInputChangedMeanwhile) {
 }
 
 TEST_F(Duties, RebalanceIsRefusedAtOnceWhenAnAutomaticOneComesFirst) {
+  RebalancePolicy acknowledged = quiet().rebalance;
+  acknowledged.handoff = HandoffMode::Acknowledged;
+  apply(SetRebalancePolicy{acknowledged});
   const Answer manual = rebalance("r-1");
   StartRebalance automatic;
   automatic.mapEpoch = state().mapEpoch();
