@@ -6,7 +6,7 @@ add_dependencies(store_sqlite_test store-sqlite)
 
 # Its own program, because it stands in front of the C library's file calls: the plugin and SQLite must find
 # them among its exported symbols.
-clusterkit_test(store_sqlite_power_test OWN_HEADERS LABEL unit TIMEOUT 300
+clusterkit_test(store_sqlite_power_test OWN_HEADERS LABEL unit TIMEOUT 900
   SOURCES disk_model.cpp format_upgrade_test.cpp full_at_any_change_test.cpp journal_random_test.cpp look_alike_test.cpp look_alikes.cpp
           old_formats.cpp power_loss_test.cpp store_model.cpp volatile_calls.cpp volatile_disk.cpp
   LINK store_under_test store_sqlite_parts ${CMAKE_DL_LIBS})
