@@ -81,7 +81,8 @@ void Startup::open(std::function<void()> then) {
   nextStep();
 }
 
-// These are the steps of a start. They are defined below, in the same order.
+// These are the steps of a start. They are defined below, in the same order. Before them, launch.cpp chooses
+// the plugins. After them, RunningNode::start() starts the front ends and calls ClusterEntry::enter().
 void Startup::nextStep() {
   static constexpr std::array kSteps{
       // READ. If the start ends here, the release that wrote the data directory can still use it.
