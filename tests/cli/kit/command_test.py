@@ -85,9 +85,11 @@ class Reports(WithFolder):
         self.assertRegex(ANY.run("other-version").stdout, r"\n0 passed, 1 failed, \d+ skipped\n$")
 
     def test_a_rule_that_is_left_out_is_skipped(self) -> None:
-        ended = ANY.run("upcall-after-stop", "--skip", "111", "--rule", "105", "--rule", "111")
-        self.assertEqual((ended.returncode, ended.stdout.splitlines()[1:3]),
-                         (0, ["passed   105 tables", "skipped  111 quiet-end: --skip names it"]))
+        ended = ANY.run("upcall-after-stop", "--skip", "tables", "--skip", "111", "--rule", "102", "--rule", "105",
+                        "--rule", "111")
+        self.assertEqual(ended.returncode, 0, ended.stdout)
+        self.assertRegex(ended.stdout, r"\npassed   102 .*\nskipped  105 tables: --skip names it\n"
+                                       r"skipped  111 quiet-end: --skip names it\n")
 
     def test_an_interrupt_leaves_no_folder(self) -> None:
         environment = os.environ | ANY.environment("hangs") | {"TMPDIR": str(self.folder)}
