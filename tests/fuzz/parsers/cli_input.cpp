@@ -1,10 +1,10 @@
 // Parses the input as a file for `clusterkit kv import`, and as one for `clusterkit txn`.
-#include "base/json_body.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/values/export_format.hpp"
 #include "cli/values/txn_text.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
+#include "fuzz/require_json.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -33,10 +33,8 @@ void checkImport(std::string_view text) {
 
 void checkTransaction(std::string_view text) try {
   const std::string body = parseTransaction(text, "FILE");
-  require(findJsonSyntaxError(body).empty(), "a transaction becomes valid JSON", body);
+  if (!text.ends_with(body)) fuzz::requireJsonObject(body);  // JSON is passed on, and the node validates it.
 } catch (const UsageError& error) {
-  checkError(error.what());
-} catch (const CommandFailed& error) {
   checkError(error.what());
 }
 

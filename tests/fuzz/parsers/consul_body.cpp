@@ -5,6 +5,7 @@
 #include "consul/wire/transaction.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
+#include "fuzz/require_json.hpp"
 #include "http/common/errors.hpp"
 
 namespace clusterkit::consul {
@@ -45,7 +46,7 @@ void checkTransaction(const std::string& body) {
     require(std::get<RolledBack>(result).operation < operations->size(), "a rollback names an operation");
     response = errorsJson(std::get<RolledBack>(result));
   }
-  require(findJsonSyntaxError(response).empty(), "the response is valid JSON", response);
+  fuzz::requireJsonObject(response);
 }
 
 std::string queryJson(const PreparedQuery& query) {
