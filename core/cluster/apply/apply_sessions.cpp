@@ -10,7 +10,7 @@ namespace clusterkit {
 namespace {
 
 // From this level on, the state records the longest lease, which locks wait for after a restore.
-constexpr FeatureLevel kLongestLeaseLevel = 2;
+constexpr FeatureLevel kLeaseRecordLevel = 2;
 
 std::string rangeFault(std::string_view what, Duration value, Duration least, Duration most) {
   if (value >= least && value <= most) return {};
@@ -69,7 +69,7 @@ Outcome applyBody(ApplyStep& step, const CreateSession& command) {
   put(state.sessions, step.seed(), id, {spec, step.index});
   indexChecks(state, id, spec);
   state.sessionsChangedAt = step.index;
-  if (state.level >= kLongestLeaseLevel) state.longestLease = std::max(state.longestLease, spec.lease());
+  if (state.level >= kLeaseRecordLevel) state.longestLease = std::max(state.longestLease, spec.lease());
   step.emit(SessionChange{SessionChange::Kind::Created, id, spec.name});
   return {};
 }
