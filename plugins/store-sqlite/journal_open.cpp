@@ -260,8 +260,8 @@ std::string Journal::copyDamaged() {
   }
 }
 
-// Leaves a whole, shorter store behind that knows how far it has to be repaired. A migration drops the damaged
-// rows too, so it must be in the same commit.
+// Leaves a whole, shorter store behind that knows how far it has to be repaired. A migration drops the
+// damaged rows too, so it must be in the same commit.
 void Journal::repair(const Evidence& e, const Verdict& verdict) {
   commitInNewestFormat([&] {
     if (shape_.empty()) {

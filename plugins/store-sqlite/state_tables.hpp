@@ -10,8 +10,8 @@
 
 namespace clusterkit::sqlite {
 
-// The one control row. A transaction that changes only the log's end or the hard state does not rewrite it, and
-// is known by the step in its frames instead.
+// The one control row. A transaction that changes only the log's end or the hard state does not rewrite it,
+// and is known by the step in its frames instead.
 struct Control {
   ck_hard_state hard{};
   std::uint64_t step = 0;

@@ -1,6 +1,6 @@
 // Tests random runs of a journal with small log files: full disks, abandoned transactions, truncations,
-// compactions, values that look like frames, the migration from format 4, and power loss at any change. Afterwards
-// the journal must hold the state after some transaction, and no acknowledged transaction may be missing.
+// compactions, values that look like frames, the migration from format 4, and power loss at any change.
+// Afterwards the journal must hold the state after some transaction, and no acknowledged one may be missing.
 #include <gtest/gtest.h>
 
 #include <mutex>

@@ -1,5 +1,5 @@
-// Builds store directories of the formats 3 to 5, which the plugin reads but does not write. The store must be
-// closed for all of these functions.
+// Builds store directories of the formats 3 to 5, which the plugin reads but does not write. The store must
+// be closed for all of these functions.
 #pragma once
 
 #include <cstdint>
