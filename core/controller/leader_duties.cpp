@@ -189,7 +189,7 @@ void LeaderDuties::migrate() {
     parts_.consensus.stepDown(step.successor, lifetime_.guard([this](const CallOutcome& outcome) {
       if (!outcome.ok()) parts_.log.debug("duty_refused", {{"reason", outcome.text}});
     }));
-  if (!step.rise || admission_.isTakingIn()) return retryInThisTerm(&LeaderDuties::migrate);
+  if (!step.rise) return retryInThisTerm(&LeaderDuties::migrate);
   auto done = [this, term = term_](const WriteResult& result) {
     if (term_ != term) return;
     if (!isMigrating(parts_.coordinator.current())) return migrate();

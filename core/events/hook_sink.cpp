@@ -5,6 +5,7 @@
 
 #include "cluster/codec/event_codec.hpp"
 #include "cluster/codec/event_json.hpp"
+#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit {
 namespace {
@@ -158,7 +159,8 @@ bool HookSink::isRestarting() const {
 }
 
 void HookSink::deliverDue() {
-  if (removingCrashes_) return;
+  // A hook may call its node, which refuses that during a migration.
+  if (removingCrashes_ || (state_ != nullptr && isMigrating(*state_))) return;
   if (letter_) deliverLetter();
   announceStart();
   if (letter_ || deliverNotice() || !scheduleFirstGap()) return;

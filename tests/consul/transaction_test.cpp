@@ -31,6 +31,11 @@ TEST_F(ConsulTransactions, VaultWritesReadsAndDeletes) {
   EXPECT_EQ(bodyOf("kv/?keys"), R"(["b"])");
 }
 
+TEST_F(ConsulTransactions, NullIsAnEmptyListAsGoWritesIt) {
+  EXPECT_EQ(put("txn", "null\n").status, 200);
+  EXPECT_EQ(put("txn", "[]").status, 200);
+}
+
 TEST_F(ConsulTransactions, OneThatFailsChangesNothingAndSaysWhere) {
   const RawResponse response = run({op(R"("Verb":"set","Key":"a","Value":"MQ==")"),
                                     op(R"("Verb":"cas","Key":"b","Value":"MQ==","Index":7)")});

@@ -119,6 +119,9 @@ class StoredClusters(MigrationTest):
         with contextlib.closing(self.clusters()) as clusters:
             for three in clusters:
                 first, dead, lagging = three
+                events = first.data.with_name("events")
+                events.touch()
+                first.settings |= {"sink.all.plugin": "file", "sink.all.path": str(events), "sink.all.start": "oldest"}
                 first.start()
                 eventually(lambda: (first.status()["cluster"] or {}).get("migrating"), "the node says that it migrates")
                 for method, target in [("PUT", "/v1/kv/early"), ("GET", "/cluster"), ("GET", "/ready")]:
@@ -130,6 +133,8 @@ class StoredClusters(MigrationTest):
                 self.assertRegex(check.stdout, "is migrating.*node-2")
                 self.assertNotRegex(check.stdout, "(?m)^ok")
                 lagging.start()
+                eventually(events.read_text, "the sink gets events")
+                self.assertEqual(level(first), 7, "a hook was called while it could not use its node")
                 self.expect_migrated([first, lagging])
                 self.assertRegex(refusal(first, "GET", "/v1/kv/early"), "^404")
                 dead.start()

@@ -22,8 +22,9 @@ namespace {
 constexpr std::size_t kMaxApplicationStartBody =
     std::size_t{256} * kMaxPartitionCount;  // fits a mark for each partition
 // A mark has seven JSON values and its owners, of which a move can have twice the replication factor.
-constexpr std::size_t kMaxApplicationStartValues =
-    std::size_t{8 + 2 * kMaxReplicationFactor} * kMaxPartitionCount;
+constexpr std::size_t kMaxValuesPerMark = 8 + 2 * kMaxReplicationFactor;
+// The data of another cluster may have more marks than this one has partitions, and has its own refusal.
+constexpr std::uint32_t kMinAllowedMarks = 1024;
 constexpr std::size_t kMaxApplicationReportBody = 4096;
 
 std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
@@ -180,8 +181,9 @@ void ApplicationsHandler::start(Call& call) const {
   const NodeId id = call.path[0];
   StartStore start{requireNode(*api_.reader.state(), id).spec.member,
                    query.flag("complete") ? StoredData::Complete : StoredData::Incomplete};
+  const std::size_t marks = std::max(api_.reader.state()->facts->partitionCount, kMinAllowedMarks);
   if (!call.request.body.empty() && call.request.body != "{}")
-    readStart(JsonBody::parseLimited(jsonIn(call.request), kMaxApplicationStartValues), start);
+    readStart(JsonBody::parseLimited(jsonIn(call.request), marks * kMaxValuesPerMark), start);
   const auto respond = [this, id](const Outcome&) {
     const auto state = api_.reader.state();
     const StoreRecord* application = state->stores.find(id);

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "base/base64.hpp"
+#include "base/text.hpp"
 #include "cluster/model/consul_values.hpp"
 #include "consul/wire/entries.hpp"
 #include "consul/wire/request_fields.hpp"
@@ -176,6 +177,7 @@ class Results {
 }  // namespace
 
 std::vector<Operation> parseOperations(const std::string& body) try {
+  if (trimmed(body) == "null") return {};  // Go encodes an empty list like this.
   const std::vector<JsonBody> list = JsonBody::parseArray(body, kMaxTransactionJsonValues);
   if (list.size() > kMaxConsulChanges)
     refuseAsTooLarge("Transaction contains too many operations (" + std::to_string(list.size()) + " > 128)");

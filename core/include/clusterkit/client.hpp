@@ -162,8 +162,6 @@ class Client {
   // Reads from the state of the contacted node. This works without a majority, but the value may be stale.
   std::optional<DataValue> getLocalData(const std::string& key) const;
 
-  // The next four functions need feature level 2 in the cluster.
-  //
   // Sets a key that expires after `ttl`, unless it is written again. Returns the new version.
   std::uint64_t setDataFor(const std::string& key, const std::string& bytes, Duration ttl);
   // Returns the keys with this prefix and their values, sorted by key. Each page of the list is consistent by

@@ -24,8 +24,7 @@ struct NewCheck {
   std::string tcp{};   // a "host:port" that must accept a connection
   Duration ttl{};      // the service must call report() at least this often
   Duration interval = std::chrono::seconds(10), timeout = std::chrono::seconds(10);
-  Duration deregisterAfter{};  // removes a service that is critical for this long; 0 means never
-  // The remaining fields need feature level 2 in the cluster, except `serverName` and `anyCertificate`.
+  Duration deregisterAfter{};   // removes a service that is critical for this long; 0 means never
   std::string grpc{};           // "host:port" or "host:port/service"; must report SERVING over gRPC
   bool tls = false;             // uses TLS for a tcp or grpc check
   std::string serverName{};     // with TLS: the name that the certificate must have; empty: the host
@@ -73,7 +72,7 @@ class Services {
   // Acts as add(), but the id is unique in the cluster, so any node can serve the instance. This object's
   // report() and remove() use all addresses for the instance, until add() replaces it. So does this call,
   // unless the service has a check that its node must run.
-  // The service needs an address, and the cluster feature level 4. If it has no id, this object's later calls
+  // The service needs an address. If it has no id, this object's later calls
   // without an id mean this instance.
   void addClusterWide(const NewService& service);
   // Deregisters the service. Returns false if it was not registered.

@@ -42,7 +42,7 @@ struct Grant {
   // renewal extends it.
   MonotonicTime heldUntil() const;
   // Gives the partition back as failed. `lost` follows, and then another worker gets the partition. Operators
-  // see `reason`. Below feature level 3, this worker retries instead. Does nothing unless held() is true.
+  // see `reason`. Does nothing unless held() is true.
   void fail(const std::string& reason) const;
   // Restarts WorkerOptions::progressTimeout. It sends no request.
   void progress() const;
@@ -75,7 +75,7 @@ struct WorkerOptions {
   // error.
   std::function<void(const ClientError&)> onError = {};
 
-  // The worker gets at most this many partitions; 0 means no limit. A limit needs feature level 3.
+  // The worker gets at most this many partitions; 0 means no limit.
   std::uint32_t maxPartitions = 0;
   // A grant fails when Grant::progress() has not been called for this long; 0 means never.
   Duration progressTimeout{};
