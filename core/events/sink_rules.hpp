@@ -6,7 +6,7 @@
 #include <string>
 
 #include "clusterkit/types.hpp"
-#include "events/subject_filter.hpp"
+#include "events/filter/subject_filter.hpp"
 
 namespace clusterkit {
 

@@ -1,4 +1,4 @@
-#include "events/subject_filter.hpp"
+#include "events/filter/subject_filter.hpp"
 
 #include <algorithm>
 
