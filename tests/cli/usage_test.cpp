@@ -23,6 +23,17 @@ TEST(Commands, NoneHidesAnotherOne) {
   EXPECT_EQ(outcomeOf({"rebalance", "settings"}), "rebalance settings");
 }
 
+TEST(Commands, AcceptEveryFlagThatTheirSyntaxShows) {
+  for (const Command& command : commands()) {
+    const std::string syntax = command.syntax;
+    for (auto at = syntax.find("--"); at != std::string::npos; at = syntax.find("--", at + 2)) {
+      std::vector<std::string> words = splitTrimmed(command.name, ' ');
+      words.push_back(syntax.substr(at, syntax.find_first_of(" ]|", at) - at));
+      EXPECT_THAT(outcomeOf(words), testing::Not(testing::HasSubstr("is not an option")));
+    }
+  }
+}
+
 std::string outcomeOfLine(const std::string& line) { return outcomeOf(splitTrimmed(line, ' ')); }
 
 TEST(Commands, NameTheNearestWordForAWrongOne) {

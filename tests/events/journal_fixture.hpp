@@ -23,6 +23,7 @@ class History {
     auto facts = std::make_shared<ClusterFacts>();
     facts->id = ClusterId(0xc0ffee);
     state.facts = facts;
+    state.level = kNewestLevel;
   }
 
   EventSeq add(EventBody body) {

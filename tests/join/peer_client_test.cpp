@@ -53,8 +53,8 @@ class AskedNode {
 };
 
 std::string joinBody() {
-  return R"({"node":{"id":"node-9","ip":"127.0.0.1:8089","member":"9","boot":"1"},"transport_address":"127.0.0.1:9089",
-      "version":"0.8.0+level.7"})";
+  return R"({"node":{"id":"node-9","ip":"127.0.0.1:8089","member":"9","boot":"1",
+      "version":"0.8.0+level.7"},"transport_address":"127.0.0.1:9089"})";
 }
 
 class Asking : public testing::Test {
