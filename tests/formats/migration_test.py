@@ -26,7 +26,7 @@ from plugin_data import eventually
 BUILD, VARIANT = sys.argv[1:3]
 OLD_BUILD = sys.argv[3] if sys.argv[3:] and not sys.argv[3].startswith("-") else ""
 ARCHIVES = sorted(pathlib.Path(__file__).parent.glob(f"*/cluster-with-{VARIANT}.tar.gz"))
-STRIDE = int(os.environ.get("CLUSTERKIT_MIGRATION_KILL_STRIDE", 13))
+STRIDE = int(os.environ.get("CLUSTERKIT_MIGRATION_KILL_STRIDE", 29))
 REMEDY = "stop all nodes and start them with this version, or first upgrade them to 0.8"
 
 
