@@ -132,7 +132,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   SessionKeeper sessionKeeper_;
   ValueExpiry valueExpiry_;
   std::optional<Migration> migration_;  // It is set instead of the office while the node migrates.
-  std::optional<TermLeases> leases_;  // in office
+  std::optional<TermLeases> leases_;    // in office
   ProbePayload news_;
   ProbeResponder probes_;
   std::optional<SinkWatch> sinks_;        // in office

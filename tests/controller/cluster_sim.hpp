@@ -30,9 +30,9 @@ struct ClusterSimOptions {
   std::uint32_t maxVoters = 5;
   RebalancePolicy rebalance;
   Duration commitDelay = milliseconds(5);
-  std::uint64_t leaderRestarts = 0;  // that the state does not know of
+  std::uint64_t leaderRestarts = 0;       // that the state does not know of
   FeatureLevel level = kOldestLiveLevel;  // All nodes know just this level. The cluster has no policy yet.
-  bool quorumOutside = false;        // the leader commits alone, also when it is cut off from the nodes
+  bool quorumOutside = false;             // the leader commits alone, also when it is cut off from the nodes
   FailoverSource failovers = {};
 };
 

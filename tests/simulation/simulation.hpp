@@ -26,9 +26,9 @@ struct SeedResult {
   std::size_t answered = 0, committed = 0, terms = 0, changes = 0, transfers = 0, swaps = 0, requests = 0,
               locks = 0;
   std::size_t upgrades = 0, migrations = 0;  // These count the runs in which they were finished.
-  std::size_t transactions = 0;            // answered
-  std::size_t deliveries = 0, orders = 0;  // to hook sinks, and of those who hold them
-  std::size_t grants = 0, fenced = 0;      // on which work began; writes of workers that were refused
+  std::size_t transactions = 0;              // answered
+  std::size_t deliveries = 0, orders = 0;    // to hook sinks, and of those who hold them
+  std::size_t grants = 0, fenced = 0;        // on which work began; writes of workers that were refused
   // Histories of one key, and those of them for which the checker found no answer in its number of steps.
   std::size_t histories = 0, tooHard = 0;
   EventsDenseAndInOrder::Told told{};

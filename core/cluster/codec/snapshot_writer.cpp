@@ -64,9 +64,8 @@ SnapshotHeader headerOf(const ClusterState& state) {
 
 SnapshotWriter::SnapshotWriter(ClusterState state)
     : state_(std::make_shared<const ClusterState>(std::move(state))) {
-  Collections::forEach([this]<class Each>() {
-    sections_.emplace_back(recordsOf<Each>(*state_.*Each::member));
-  });
+  Collections::forEach(
+      [this]<class Each>() { sections_.emplace_back(recordsOf<Each>(*state_.*Each::member)); });
 }
 
 std::string SnapshotWriter::next(std::size_t targetBytes) {
