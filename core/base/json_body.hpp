@@ -38,11 +38,11 @@ class JsonBody {
 
   // An empty text counts as {}.
   explicit JsonBody(std::string_view text, Names names = Names::Exact, std::size_t maxDepth = kMaxJsonDepth);
-  // The next two throw TooManyJsonValues as soon as they have read more than `maxValues` values, because a value
-  // takes up to 150 times more memory than its text. Each object, array, string, number, boolean and null counts.
+  // The next two throw TooManyJsonValues as soon as they have read more than `maxValues` values, because a
+  // value takes up to 150 times more memory than its text. Each object, array and scalar counts.
   static JsonBody parseLimited(std::string_view text, std::size_t maxValues);
-  static std::vector<JsonBody> parseArray(std::string_view text,
-                                          std::size_t maxValues = SIZE_MAX);  // of objects
+  // Every element of the array must be an object.
+  static std::vector<JsonBody> parseArray(std::string_view text, std::size_t maxValues = SIZE_MAX);
 
   bool has(std::string_view name) const;
   void allowOnly(std::initializer_list<std::string_view> names) const;  // refuses any other field
