@@ -42,6 +42,10 @@ struct Arguments::Declared {
       } else if (part.starts_with("--")) {
         flags.emplace(required.emplace_back(part), Value::None);
         usages.push_back(part);
+      } else if (const std::size_t bar = part.find("|--"); bar != std::string::npos) {
+        words.push_back(part.substr(0, bar));
+        flags.emplace(usages.emplace_back(part.substr(bar + 1)), Value::None);
+        inPlaceOfLastWord = usages.back();
       } else {
         words.push_back(part);
         endless = endless || part.find("...") != std::string::npos;
@@ -57,6 +61,7 @@ struct Arguments::Declared {
   std::vector<std::string> words, required, usages;
   std::map<std::string, Value> flags;
   std::string rest;
+  std::optional<std::string> inPlaceOfLastWord;
   bool endless = false;
 };
 
@@ -91,7 +96,8 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
   read(declared, {typed.begin(), end});
   while (end != typed.end() && ++end != typed.end()) given_.push_back({"--", *end});
 
-  const std::size_t count = words_.size(), most = declared.words.size();
+  const bool replaced = declared.inPlaceOfLastWord && has(*declared.inPlaceOfLastWord);
+  const std::size_t count = words_.size(), most = declared.words.size() - (replaced ? 1 : 0);
   if (count < most && !declared.words[count].starts_with('['))
     refuse(kind == Words::Names ? declared.words[count] + " is missing" : "");
   if (count > most && !declared.endless) {

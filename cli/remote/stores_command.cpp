@@ -86,7 +86,6 @@ void adopt(const Session& session, const Arguments& arguments) {
 }
 
 void promote(const Session& session, const Arguments& arguments) {
-  if (arguments.has("--all") != arguments.words().empty()) arguments.refuse("give either PARTITION or --all");
   const std::string partition = arguments.has("--all") ? "" : "/" + http::percentEncode(arguments.word(0));
   const auto promoted = shownUnlessForPeople(
       session, checked(session.client.post("/v1/partitions" + partition + "/promote?lose_writes=true", "")));

@@ -110,7 +110,7 @@ std::vector<Command> applicationStoreRows() {
   return {
       {"stores", "[--watch]", "lists the application stores and their problems", "", listApplications},
       {"promote",
-       "[PARTITION] [--all] --lose-writes",
+       "PARTITION|--all --lose-writes",
        "continues offline partitions with the data of the running servers or stores",
        "partition-7 --lose-writes",
        promote,

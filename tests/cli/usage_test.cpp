@@ -36,6 +36,13 @@ TEST(Commands, AcceptEveryFlagThatTheirSyntaxShows) {
 
 std::string outcomeOfLine(const std::string& line) { return outcomeOf(splitTrimmed(line, ' ')); }
 
+TEST(Commands, TakeEitherAWordOrTheFlagInItsPlace) {
+  for (const char* line : {"promote 7 --lose-writes", "promote --all --lose-writes"})
+    EXPECT_EQ(outcomeOfLine(line), "promote");
+  for (const char* line : {"promote --lose-writes", "promote 7 --all --lose-writes", "promote --all"})
+    EXPECT_EQ(outcomeOfLine(line), "usage: clusterkit promote PARTITION|--all --lose-writes");
+}
+
 TEST(Commands, NameTheNearestWordForAWrongOne) {
   EXPECT_EQ(outcomeOfLine("stauts"), "'stauts' is not a command; did you mean status?");
   EXPECT_EQ(outcomeOfLine("gruop lsit"), "'gruop lsit' is not a command; did you mean group list?");
