@@ -90,6 +90,7 @@ std::vector<Include> SourceFile::includes() const {
   static const std::regex include(R"(^\s*#\s*include\s*[<"]([^>"]+)[>"])");
   std::vector<Include> out;
   for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (!lines[i].contains("include")) continue;  // An unoptimized std::regex is too slow for every line.
     std::smatch match;
     if (std::regex_search(lines[i], match, include)) out.push_back({match[1], static_cast<int>(i) + 1});
   }
