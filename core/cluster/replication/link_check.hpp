@@ -1,5 +1,5 @@
 // Moves the leadership away from a node with bad links, under any consensus plugin. It sends the messages of
-// cluster/serving/link_comparison.hpp, and only while requests wait. The nodes that take part are called
+// cluster/serving/link_comparison.hpp, and only on request. The nodes that take part are called
 // witnesses: the leader and the other voters, or a few live nodes if no node votes.
 //
 // Use it only on the node loop. The constructor's arguments must outlive it.
@@ -20,7 +20,7 @@ class LinkCheck {
   LinkCheck(const LinkCheck&) = delete;
   LinkCheck& operator=(const LinkCheck&) = delete;
 
-  // Asks the witnesses to compare their links. Call it repeatedly while a request waits for the leader.
+  // Asks the witnesses to compare their links. Call it repeatedly while the leader's links are in doubt.
   void request();
   // Discards the comparison. Call it when the leader changes.
   void reset();

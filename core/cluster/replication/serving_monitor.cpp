@@ -29,6 +29,12 @@ std::vector<MemberId> awaitedMembers(const ConsensusStatus& status) {
   return awaited;
 }
 
+// A node that learns this about itself runs and hears the leader, so the leader's links may be at fault.
+bool isSuspect(const ClusterState& state, MemberId member) {
+  const NodeRecord* node = state.findNode(member);
+  return node != nullptr && node->status == NodeStatus::Suspect;
+}
+
 }  // namespace
 
 CommandBody writeProbe(std::size_t bytes) {
@@ -101,8 +107,8 @@ void ServingMonitor::assess() {
 
   if (verdict.sendReadProbe) sendReadProbe();
   if (verdict.sendWriteProbe) sendWriteProbe();
-  if (std::max(verdict.commitsWait, coordinator_.leaderPath().longestForwardedWait()) >= kCheckLinksAfter)
-    links_.request();
+  const Duration wait = std::max(verdict.commitsWait, coordinator_.leaderPath().longestForwardedWait());
+  if (wait >= kCheckLinksAfter || isSuspect(coordinator_.current(), coordinator_.self())) links_.request();
   // The next samples show how long the probe took. A store that fails stops the node by itself.
   if (disk.sendProbe) store_.eraseMeta(kDiskProbeName, [](const CallOutcome&) {});
 }

@@ -6,8 +6,9 @@
 namespace clusterkit {
 namespace {
 
-// A worker waits 1 s for a renewal, which may need one more round trip at the leader.
-constexpr Duration kMaxRoundTrip = std::chrono::milliseconds(600);
+// Beyond the default health.timeout, the leader suspects every node, and none can renew its primary lease.
+// A worker's renewal, which may need two round trips within 1 s, fails there too.
+constexpr Duration kMaxRoundTrip = std::chrono::milliseconds(500);
 // The gap between the two limits keeps the leadership from moving between similar nodes.
 constexpr Duration kQuickRoundTrip = kMaxRoundTrip / 2;
 // TCP retransmits after 200 ms or more, so a round trip that is this much slower than the best shows loss.
@@ -17,7 +18,7 @@ constexpr std::size_t kEndedRounds = 5;
 constexpr std::size_t kMinPassedRounds = 3, kMaxMissedRounds = 1;
 // One TCP backoff fails many rounds to the leader, so a follower that has seen loss needs more evidence.
 constexpr std::size_t kRoundsAfterLoss = 20;
-constexpr std::size_t kKeptRounds = kEndedRounds + kMaxRoundTrip / LinkComparison::kRoundInterval;
+constexpr std::size_t kKeptRounds = kEndedRounds + kMaxRoundTrip / LinkComparison::kRoundInterval + 1;
 
 }  // namespace
 

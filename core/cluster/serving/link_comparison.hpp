@@ -1,7 +1,7 @@
 // Decides whether the leader's links are clearly worse than those of another node. A leader can keep its
 // heartbeats or its lease over links that are too slow for requests, or that lose large packets.
 //
-// While requests wait, a few witnesses send large echoes to each other in rounds. A follower that reaches a
+// In case of doubt, a few witnesses send large echoes to each other in rounds. A follower that reaches a
 // majority quickly in every round, and often misses the leader, offers to lead. A leader without reliable
 // links to a majority accepts the offer. So the leadership stays when one link is bad, and when all are.
 //

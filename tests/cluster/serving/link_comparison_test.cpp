@@ -29,7 +29,7 @@ class ComparedLinks : public testing::Test {
 
 TEST_F(ComparedLinks, FollowerOffersWhenItReachesAMajorityButNotTheLeader) {
   LinkComparison links = at(2);
-  run(links, 7, {{1, 700ms}, {3, 1ms}, {4, 1ms}});
+  run(links, 7, {{1, 510ms}, {3, 1ms}, {4, 1ms}});
   EXPECT_FALSE(links.offersToLead());
   run(links, 1, {});
   EXPECT_TRUE(links.offersToLead());

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cluster/replication/serving_monitor.hpp"
+
 namespace clusterkit::sim {
 
 NodeSpec nodeSpecOf(MemberId member, std::uint64_t boot) {
@@ -116,6 +118,8 @@ void SimNode::startConsensus(BootKind kind, std::uint64_t log) try {
                           {identity_.member, spec().transportAddress, ""},
                           identity_.boot,
                           identity_.boot - 1});
+  // Without the monitor, a leader with slow links could stay, and no other node could renew its primary lease.
+  if (parts_.plan.hostsPrograms) coordinator_.serving().start();
 } catch (const PluginError& error) {
   fatal(error.what(), PluginExit::PluginFailed);
 }
