@@ -143,6 +143,7 @@ class Connection {
   void beginPoll(PollBegin begin, MonotonicTime now);
   void lookAgain(MonotonicTime now);
   void giveUpPoll(MonotonicTime now);
+  bool continuePoll(bool last, MonotonicTime now);
   void beginStream(StreamBegin begin, MonotonicTime now);
   void feedStream(MonotonicTime now);
   void continueStream(MonotonicTime now);

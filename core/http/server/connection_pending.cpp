@@ -88,12 +88,27 @@ void Connection::lookAgain(MonotonicTime now) {
   std::optional<Response> found =
       answerOf(request_, environment_.handler.errors(), [this] { return poll_->look(); });
   if (found) return answer(std::move(*found), now);
-  if (Continuation step = poll_->offloaded(false)) offload(std::move(step), now);
+  continuePoll(false, now);
 }
 
 void Connection::giveUpPoll(MonotonicTime now) {
-  if (Continuation step = poll_->offloaded(true)) return offload(std::move(step), now);
+  if (continuePoll(true, now)) return;
   answer(answerOf(request_, environment_.handler.errors(), [this] { return poll_->giveUp(); }), now);
+}
+
+// Returns true if the poll has ended with a step that continues its request. A resumed step passes through the
+// mailbox, so that a poll which it begins does not begin inside the calls of this one.
+bool Connection::continuePoll(bool last, MonotonicTime now) {
+  if (Continuation step = poll_->resumed(last)) {
+    poll_.reset();
+    phaseDeadline_ = now + environment_.options.answerTimeout;
+    environment_.mailbox->push({RequestId{id_, serial_}, Resumption{std::move(step)}});
+    return true;
+  }
+  Continuation step = poll_->offloaded(last);
+  if (!step) return false;
+  offload(std::move(step), now);
+  return true;
 }
 
 // A connection has at most one request in the queue, so the render thread serves connections in turn.

@@ -73,6 +73,7 @@ void Responder::respond(Response response) {
 }
 
 void Responder::poll(MonotonicTime deadline, std::unique_ptr<LongPoll> poll) {
+  finish_ = nullptr;  // It may hold a share of the write window, which a request that waits must not keep.
   if (auto mailbox = std::exchange(mailbox_, nullptr))
     mailbox->push({id_, PollBegin{deadline, std::move(poll)}});
 }

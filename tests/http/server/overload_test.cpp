@@ -137,6 +137,16 @@ TEST_F(HttpOverload, AWriteKeepsItsShareWhenItsClientDisconnects) {
   EXPECT_EQ(server_.handler().stored().size(), 1U);
 }
 
+TEST_F(HttpOverload, AWriteGivesUpItsShareWhenItBecomesALongPoll) {
+  struct EndlessPoll final : LongPoll {
+    std::optional<Response> look() override { return std::nullopt; }
+    Response giveUp() override { return {}; }
+  };
+  RawClient next = waiting(withBody("PUT /store/a", kLargeWrite));
+  underWay_.poll(MonotonicTime::max(), std::make_unique<EndlessPoll>());
+  EXPECT_EQ(statusOf(next), 200);
+}
+
 TEST_F(HttpOverload, AClientThatSendsSlowlyHoldsNoShare) {
   underWay_.respond({});
   const RawClient slow = sending(withBody("PUT /store/slow", kLargeWrite).substr(0, 100));

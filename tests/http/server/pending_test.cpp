@@ -189,6 +189,45 @@ TEST_F(LongPolls, OfHeadAreAnsweredWithoutWaiting) {
   EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "hello");
 }
 
+// Continues its request with `step` once the script is ready, or when its time is over.
+class ResumingPoll final : public LongPoll {
+ public:
+  ResumingPoll(Script& script, Continuation step) : script_(script), step_(std::move(step)) {
+    ++script_.alive;
+  }
+  ~ResumingPoll() override { --script_.alive; }
+  std::optional<Response> look() override { return std::nullopt; }
+  Response giveUp() override { return saying("nothing"); }
+  Continuation resumed(bool last) override { return last || script_.ready ? step_ : Continuation(); }
+
+ private:
+  Script& script_;
+  const Continuation step_;
+};
+
+TEST_F(LongPolls, AreDestroyedBeforeTheirResumedStepResponds) {
+  RawClient client(server_.port());
+  client.send(get("/keep") + get("/hello"));
+  const auto step = [this](Responder& to) { to.respond(saying(std::to_string(script_.alive) + " alive")); };
+  server_.handler().takeKept().poll(in(60s), std::make_unique<ResumingPoll>(script_, step));
+  ASSERT_TRUE(eventually([this] { return server_.server().stats().waiting == 1; }));
+  script_.ready = true;
+  signal_();
+  EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "0 alive");
+  EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "hello") << "the request behind it";
+}
+
+TEST_F(LongPolls, MayResumeAtTheirDeadlineAndBeginAnotherPoll) {
+  RawClient client(server_.port());
+  client.send(get("/keep"));
+  const auto step = [this](Responder& to) { to.poll(in(60s), std::make_unique<ScriptedPoll>(script_)); };
+  server_.handler().takeKept().poll(in(0ms), std::make_unique<ResumingPoll>(script_, step));
+  ASSERT_TRUE(eventually([this] { return script_.looks > 0; }));
+  script_.ready = true;
+  signal_();
+  EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "something");
+}
+
 using Streams = Pending;
 
 TEST_F(Streams, BringWhatEachSignalTellsOfAndEndWithTheirConnection) {
