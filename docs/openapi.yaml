@@ -1111,6 +1111,12 @@ paths:
           in: query
           description: 'The session that takes the lock. With an empty body a value stays as it is.'
           schema: {$ref: '#/components/schemas/SessionId'}
+        - name: wait
+          in: query
+          description: >-
+            With `acquire`: waits up to this time, at most 5m, behind the sessions that asked earlier. Repeat the request within a second to keep the
+            session's place. Without `wait`, the request tries once, and ignores those that wait.
+          schema: {type: string}
         - {name: release, in: query, description: The session that gives its lock back, schema: {$ref: '#/components/schemas/SessionId'}}
         - $ref: '#/components/parameters/FenceGroup'
         - $ref: '#/components/parameters/FencePartition'

@@ -234,6 +234,7 @@ void LeaderDuties::leaveOffice() {
 void LeaderDuties::onState(const ClusterState& state, Events events) {
   sessionKeeper_.onState(state, events, parts_.loop.now());
   if (leases_) leases_->sessions.onKeeperChanged();
+  if (leases_) leases_->locks.onEvents(events);
   valueExpiry_.onState(state, events);
   if (leases_) leases_->groups.onState(state, events);
   if (controller_.onState(state, now())) wake();

@@ -62,6 +62,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void onMembers(std::span<const Member> members, LogIndex index) override;
   void handle(const Duty& duty, MonotonicTime deadline, DutyAnswer answer) override;
   void noLeaderFor(const Duty& duty) override;
+  void onProposed(const Command& command) override;
 
  private:
   static constexpr Duration kProposalLimit = std::chrono::seconds(10);

@@ -21,7 +21,8 @@ DutyResult previewOf(const ClusterState& state, const RebalancePlan& plan) {
 // decision again.
 bool needsCurrentState(const Duty& duty) {
   return !isRenewal(duty) && !std::holds_alternative<AcquireLockDuty>(duty) &&
-         !std::holds_alternative<GroupLoadsDuty>(duty) && !std::holds_alternative<PreviewDuty>(duty);
+         !std::holds_alternative<AbandonLockDuty>(duty) && !std::holds_alternative<GroupLoadsDuty>(duty) &&
+         !std::holds_alternative<PreviewDuty>(duty);
 }
 
 }  // namespace
@@ -55,7 +56,7 @@ LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, Du
   if (const auto* renewal = std::get_if<RenewSessionDuty>(&duty))
     return leases_->sessions.renew(*renewal, deadline, respond);
   if (const auto* lock = std::get_if<AcquireLockDuty>(&duty))
-    return leases_->sessions.acquire(*lock, deadline, respond);
+    return leases_->locks.acquire(*lock, deadline, respond);
   if (const auto* worker = std::get_if<RenewWorkerDuty>(&duty))
     return leases_->groups.renew(*worker, deadline, respond);
   if (const auto* join = std::get_if<JoinDuty>(&duty))
@@ -74,9 +75,15 @@ LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, Du
     admission_.finishUpgrade(*finish, deadline, std::move(respond));
   else if (const auto* loads = std::get_if<GroupLoadsDuty>(&duty))
     leases_->groups.respondWithLoads(*loads, std::move(respond));
+  else if (const auto* abandoned = std::get_if<AbandonLockDuty>(&duty))
+    leases_->locks.abandon(*abandoned, std::move(respond));
   else
     preview(std::move(respond));
   return std::nullopt;
+}
+
+void LeaderDuties::onProposed(const Command& command) {
+  if (leases_) leases_->locks.onProposed(command);
 }
 
 void LeaderDuties::noLeaderFor(const Duty& duty) {

@@ -28,6 +28,8 @@ class DutyHandler {
   virtual void handle(const Duty& duty, MonotonicTime deadline, DutyAnswer answer) = 0;
   // Somebody asks for a duty while no leader is known. What may help to have one can be done here.
   virtual void noLeaderFor(const Duty& duty) = 0;
+  // See RequestHandler::onProposed().
+  virtual void onProposed(const Command&) {}
 };
 
 class LeaderGate final : private RequestHandler {
@@ -44,6 +46,7 @@ class LeaderGate final : private RequestHandler {
 
  private:
   void handle(std::string_view request, MonotonicTime deadline, RequestAnswer answer) override;
+  void onProposed(const Command& command) override { handler_.onProposed(command); }
 
   Coordinator& coordinator_;
   DutyHandler& handler_;

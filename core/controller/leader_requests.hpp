@@ -56,8 +56,20 @@ struct RenewSessionDuty {
 };
 // Acquires locks, unless the leader knows of a lock delay. `command` is an encoded Command that takes locks,
 // with its idempotency key if it has one.
+//
+// With a `waiter`, the request takes its turn in the queue of its one lock (locks/lock_queues.hpp). If it is not
+// its turn, the leader proposes the command by itself when that comes within `wait`. A leader that knows no
+// queues ignores both fields.
 struct AcquireLockDuty {
   std::string command;
+  std::uint64_t waiter = 0;  // This random number identifies the client's request.
+  Duration wait{};
+};
+// Ends the wait of an AcquireLockDuty whose client has disconnected.
+struct AbandonLockDuty {
+  std::string key;
+  std::string session;
+  std::uint64_t waiter = 0;
 };
 // The load of one partition of a group. `bits` holds the bit pattern of a double.
 struct PartitionLoad {
@@ -90,7 +102,7 @@ struct StopCheckDuty {
 // Add new kinds at the end. An older leader responds that it does not support them.
 using Duty = std::variant<JoinDuty, AnnounceDuty, RemoveDuty, TransferDuty, RebalanceDuty, PreviewDuty,
                           FinishUpgradeDuty, RenewSessionDuty, AcquireLockDuty, RenewWorkerDuty,
-                          GroupLoadsDuty, StopCheckDuty>;
+                          GroupLoadsDuty, StopCheckDuty, AbandonLockDuty>;
 
 // The result of a request that the leader has carried out. If it has not, the enclosing LeaderAnswer has the
 // reason instead.
@@ -115,6 +127,8 @@ struct DutyResult {
   std::string encoded = {};
   // Only a StopCheckDuty returns a verdict.
   std::optional<StopVerdict> stop = {};
+  // This is set if an AcquireLockDuty waits at the leader of this term. The outcome says who is in its way.
+  Term queuedIn = {};
 };
 
 namespace fields {
@@ -135,7 +149,12 @@ auto tableOf(Type<RebalanceDuty>)
 auto tableOf(Type<PreviewDuty>) -> Table<>;
 auto tableOf(Type<FinishUpgradeDuty>) -> Table<Data<1, &FinishUpgradeDuty::by>>;
 auto tableOf(Type<RenewSessionDuty>) -> Table<Data<1, &RenewSessionDuty::session>>;
-auto tableOf(Type<AcquireLockDuty>) -> Table<Data<1, &AcquireLockDuty::command>>;
+auto tableOf(Type<AcquireLockDuty>)
+    -> Table<Data<1, &AcquireLockDuty::command>, Fixed64<2, &AcquireLockDuty::waiter>,
+             Varint<3, &AcquireLockDuty::wait>>;
+auto tableOf(Type<AbandonLockDuty>)
+    -> Table<Data<1, &AbandonLockDuty::key>, Data<2, &AbandonLockDuty::session>,
+             Fixed64<3, &AbandonLockDuty::waiter>>;
 auto tableOf(Type<PartitionLoad>)
     -> Table<Data<1, &PartitionLoad::partition>, Fixed64<2, &PartitionLoad::bits>>;
 auto tableOf(Type<RenewWorkerDuty>)
@@ -151,7 +170,8 @@ auto tableOf(Type<DutyResult>)
     -> Table<Varint<1, &DutyResult::index>, Fixed64<2, &DutyResult::cluster>, Fixed64<3, &DutyResult::leader>,
              Varint<4, &DutyResult::outcomeCode>, Varint<5, &DutyResult::outcomeVersion>,
              Data<6, &DutyResult::outcomeMessage>, Message<7, &DutyResult::moves>,
-             Message<8, &DutyResult::loads>, Message<9, &DutyResult::stop>>;
+             Message<8, &DutyResult::loads>, Message<9, &DutyResult::stop>,
+             Varint<10, &DutyResult::queuedIn>>;
 
 }  // namespace fields
 

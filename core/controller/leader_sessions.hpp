@@ -1,8 +1,6 @@
-// The leader's part in sessions and locks.
+// The leader's part in sessions.
 #pragma once
 
-#include <optional>
-#include <set>
 #include <string>
 
 #include "cluster/replication/coordinator.hpp"
@@ -12,7 +10,7 @@
 
 namespace clusterkit {
 
-// LeaderSessions renews sessions, ends those that have expired, and grants locks.
+// LeaderSessions renews sessions, ends those that have expired, and ends the wait for locks after a restore.
 //
 // It exists for one term, and must be created after all entries of earlier terms have been applied. While it
 // exists, `keeper` counts the TTLs of sessions, starting with a full TTL for each. It runs on the node loop.
@@ -33,15 +31,8 @@ class LeaderSessions final : private ExpirySource {
   // Returns a refusal instead, and leaves `respond` alone, if the session does not exist (NotFound) or has
   // expired without its end being committed yet (Unavailable).
   LocalRefusal renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& respond);
-  // Proposes the request's command, and responds through `respond` with its outcome.
-  //
-  // Returns a refusal instead, and leaves `respond` alone, if the command is malformed (Invalid) or a lock
-  // cannot be granted now: the state forbids it, it is in a lock delay or in the wait after a restore, too
-  // many lock delays are running, or another request for it is in progress (Unavailable).
-  LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& respond);
 
  private:
-  std::optional<Outcome> whyNotNow(const CommandBody& body) const;
   MonotonicTime nextExpiry() const override { return keeper_.nextExpiry(); }
   void proposeDue(std::size_t maxEnds) override;
   void end(const std::string& id);
@@ -52,7 +43,6 @@ class LeaderSessions final : private ExpirySource {
   Coordinator& coordinator_;
   SessionKeeper& keeper_;
   ExpiryProposer proposer_;
-  std::set<std::string> proposed_;  // A request for each of these lockName()s waits for its outcome.
   Lifetime lifetime_;
 };
 

@@ -1,7 +1,8 @@
-// Everything that the leader ends by time: sessions, keys with a TTL, and workers.
+// Everything that the leader ends by time: sessions with their locks, keys with a TTL, and workers.
 #pragma once
 
 #include "controller/leader_groups.hpp"
+#include "controller/leader_locks.hpp"
 #include "controller/leader_sessions.hpp"
 #include "controller/leases/leader_expiry.hpp"
 
@@ -16,10 +17,12 @@ namespace clusterkit {
 struct TermLeases {
   TermLeases(EventLoop& loop, Log& log, Coordinator& coordinator, SessionKeeper& keeper, ValueExpiry& expiry)
       : sessions(loop, log, coordinator, keeper),
+        locks(loop, coordinator, keeper),
         values(loop, coordinator, expiry),
         groups(loop, log, coordinator) {}
 
   LeaderSessions sessions;
+  LeaderLocks locks;
   LeaderExpiry values;
   LeaderGroups groups;
 };

@@ -46,9 +46,9 @@ std::optional<Failure> whyNoGrants(const Cluster& cluster) {
   return std::nullopt;
 }
 
-}  // namespace
-
-void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options, Callback<Outcome> done) {
+template <class T, class Convert>
+void askForLocks(const Cluster& cluster, CommandBody body, AcquireLockDuty duty, WriteOptions options,
+                 Callback<T> done, Convert convert) {
   if (auto refusal = whyNoGrants(cluster)) return done(*std::move(refusal));
   if (cluster.local.lineage().doubtsSeeds && cluster.reader.state()->nodes.size() == 1)
     return done(Failure{FailureKind::NotReady, kDoubtsSeeds});
@@ -56,8 +56,28 @@ void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options
   command.idempotency = std::move(options.idempotency);
   command.by = std::move(options.by);
   command.body = std::move(body);
-  cluster.leader.ask(AcquireLockDuty{encodeCommand(command)}, options.deadline,
-                     converted(std::move(done), outcomeOf));
+  duty.command = encodeCommand(command);
+  cluster.leader.ask(std::move(duty), options.deadline, converted(std::move(done), std::move(convert)));
+}
+
+}  // namespace
+
+void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options, Callback<Outcome> done) {
+  askForLocks(cluster, std::move(body), {}, std::move(options), std::move(done), outcomeOf);
+}
+
+void acquireInTurn(const Cluster& cluster, AcquireLock lock, std::uint64_t waiter, Duration wait,
+                   WriteOptions options, Callback<LockTurn> done) {
+  const auto turnOf = [](const DutyResult& result) -> Answer<LockTurn> {
+    Answer<Outcome> outcome = outcomeOf(result);
+    if (!outcome) return std::move(outcome.failure());
+    return LockTurn{std::move(outcome.value()), result.queuedIn};
+  };
+  askForLocks(cluster, std::move(lock), {{}, waiter, wait}, std::move(options), std::move(done), turnOf);
+}
+
+void abandonLock(const Cluster& cluster, AbandonLockDuty duty, MonotonicTime deadline) {
+  cluster.leader.ask(std::move(duty), deadline, [](const Answer<DutyResult>&) {});
 }
 
 void renewSession(const Cluster& cluster, std::string session, MonotonicTime deadline,

@@ -95,6 +95,7 @@ struct Plan {
   // The application has stores beside the nodes that lose nothing (`handoff = safe`).
   bool stores = false;
   bool hostsPrograms = false;  // Each node has a ProgramHost. That requires `duties`, and excludes `sinks`.
+  bool waitsForLocks = false;  // The clients of a lock also wait in its queue. That requires `duties`.
   std::vector<SinkPlan> sinks;
   bool ordersSinks = false;  // they are held, let go, and told to repeat
   bool keepsBacklogs = false;

@@ -233,17 +233,19 @@ void SeedResult::add(const SeedResult& other) {
   stoppedByRewinds += other.stoppedByRewinds;
 }
 
+SeedResult simulate(const Plan& plan, std::ostream& out, Trace::Echo echo) {
+  Run run(plan, echo);
+  run.run();
+  return run.result(out);
+}
+
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Backend backend) {
   Plan plan(seed, backend);
   if (plan.mixesVersions) {
     plan.level = kOldestLiveLevel;
     if (plan.duties) plan.duties->finishUpgradeAfter = 100ms;
   }
-  SeedResult result = [&] {
-    Run run(plan, echo);
-    run.run();
-    return run.result(out);
-  }();
+  SeedResult result = simulate(plan, out, echo);
   const auto secondRun = hasGrayRun(seed)          ? simulateGray
                          : hasApplicationRun(seed) ? simulateApplications
                          : hasGrowthRun(seed)      ? simulateGrowth

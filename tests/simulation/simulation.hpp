@@ -47,5 +47,7 @@ struct SeedResult {
 // Includes the seed's second run, such as a gray run, if it has one. A failure's last steps go to `out`.
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent,
                     Backend backend = Backend::Raft);
+// Runs exactly this plan.
+SeedResult simulate(const Plan& plan, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent);
 
 }  // namespace clusterkit::sim

@@ -71,6 +71,22 @@ TEST(SimulationOnEtcd, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   for (const std::size_t runs : sum.gray) EXPECT_GT(runs, 0u);
 }
 
+TEST(SimulationOfLockQueues, NeverHasTwoHoldersAndGrantsNothingAfterARefusal) {
+  constexpr std::uint64_t seeds = CLUSTERKIT_SIM_ETCD_SEEDS / 4;
+  std::size_t locks = 0;
+  for (std::uint64_t seed = 1, runs = 0; runs < seeds; ++seed) {
+    Plan plan(seed, seed % 4 == 0 ? Backend::Etcd : Backend::Raft);
+    if (!plan.duties || plan.mixesVersions) continue;
+    plan.waitsForLocks = true;
+    std::ostringstream steps;
+    const SeedResult run = simulate(plan, steps);
+    ASSERT_FALSE(run.violation) << steps.str() << "seed " << seed << ": " << run.violation->detail;
+    locks += run.locks;
+    ++runs;
+  }
+  EXPECT_GT(locks, seeds);
+}
+
 TEST(SimulationOfSwaps, KeepsEveryInvariantAndFinishesEachChange) {
   constexpr std::uint64_t seeds = CLUSTERKIT_SIM_ETCD_SEEDS / 4;
   SeedResult sum;

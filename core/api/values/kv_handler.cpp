@@ -3,8 +3,9 @@
 #include "api/common/caller_permissions.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
-#include "api/common/session_permissions.hpp"
+#include "api/common/request_fields.hpp"
 #include "api/common/state_reads.hpp"
+#include "api/values/lock_wait.hpp"
 #include "api/values/routes.hpp"
 #include "api/values/transaction_json.hpp"
 #include "api/values/value_json.hpp"
@@ -136,16 +137,6 @@ Response written(const std::string& key, const Outcome& outcome) {
   return jsonResponse(json.take()).with(kVersionHeader, std::to_string(outcome.version));
 }
 
-// The body of an acquisition, and its headers, say what a fencing check needs.
-Response acquired(const std::string& key, const Outcome& outcome) {
-  JsonText json;
-  json.beginObject().field("key", key).field("version", outcome.index.value);
-  json.field("index", outcome.index.value).field("lock_index", outcome.version).endObject();
-  return jsonResponse(json.take())
-      .with(kVersionHeader, std::to_string(outcome.index.value))
-      .with(kLockIndexHeader, std::to_string(outcome.version));
-}
-
 void respondWithResults(Responder& responder, const std::vector<ValueOperation>& operations,
                         Outcome outcome) {
   if (!outcome.applied()) throw RequestError(errorOf(outcome));
@@ -176,7 +167,6 @@ class KvHandler {
   void list(Call& call) const;
   void removePrefix(Call& call) const;
   void transact(Call& call) const;
-  void acquire(Call& call, AcquireLock wish) const;
 
   const Cluster& api_;
 };
@@ -206,8 +196,8 @@ void KvHandler::get(Call& call) const {
 }
 
 void KvHandler::put(Call& call) const {
-  const Query query(call.request.query, {"cas", "ttl", "acquire", "release", "group", "partition", "epoch",
-                                         "lock", "lock_index"});
+  const Query query(call.request.query, {"cas", "ttl", "acquire", "wait", "release", "group", "partition",
+                                         "epoch", "lock", "lock_index"});
   refuseConditions(call.request);
   const std::string& key = checkedKey(call.path[0]);
   const auto taker = query.text("acquire"), holder = query.text("release");
@@ -221,18 +211,12 @@ void KvHandler::put(Call& call) const {
         "ttl cannot be combined with acquire or release; use a session with behavior delete to expire its "
         "keys");
   const auto answer = [key](const Outcome& outcome) { return written(key, outcome); };
-  if (taker) return acquire(call, {key, call.request.body, *taker});
+  if (query.has("wait") && !taker) refuseRequest("wait applies only to acquire");
+  const auto wait = query.has("wait") ? std::optional(waitIn(query, {})) : std::nullopt;
+  if (taker) return acquireLock(api_, call, {key, call.request.body, *taker}, wait);
   if (holder) return proposeFor(api_, call, ReleaseLock{key, call.request.body, *holder}, answer);
   proposeFor(api_, call, SetValue{key, call.request.body, query.number("cas"), std::move(fence), ttl},
              answer);
-}
-
-void KvHandler::acquire(Call& call, AcquireLock wish) const {
-  authorizeSession(call, *api_.reader.state(), SessionUse::Lock, wish.session);
-  WriteOptions options = writeOptions(call);
-  auto done = answerWrite(call.responder,
-                          [key = wish.key](const Outcome& outcome) { return acquired(key, outcome); });
-  facade::acquireLocks(api_, std::move(wish), std::move(options), std::move(done));
 }
 
 void KvHandler::remove(Call& call) const {

@@ -28,6 +28,9 @@ class RequestHandler {
   virtual ~RequestHandler() = default;
   // Carries out a request. It is called on the node loop, and only while this node is the leader.
   virtual void handle(std::string_view request, MonotonicTime deadline, RequestAnswer respond) = 0;
+  // Reports a command that this leader has just proposed. A command that the handler proposes now follows it
+  // in the log, usually in the same commit.
+  virtual void onProposed(const Command&) {}
 };
 
 // LeaderRequestServer must be used on the node loop. The arguments of its constructor must outlive it.
@@ -55,6 +58,7 @@ class LeaderRequestServer {
                          if (!outcome.ok()) return refused(std::move(outcome));
                          commitSeconds_.observe(std::chrono::duration<double>(loop_.now() - since).count());
                        }));
+    if (handler_ != nullptr) handler_->onProposed(command);
   }
   // Passes a request to the handler while this node is the leader. `respond` may run inside this call.
   void carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer respond);

@@ -272,7 +272,30 @@ DutyResult FakeCluster::write(CommandBody body, const WriteOptions& options) {
 
 Answer<DutyResult> FakeCluster::carryOut(const AcquireLockDuty& duty) {
   Command wish = std::get<Command>(decodeCommand(duty.command));
-  return write(std::move(wish.body), {{}, wish.idempotency, wish.by});
+  {
+    const std::lock_guard lock(mutex_);
+    lockRequests_.push_back(duty);
+  }
+  DutyResult result = write(std::move(wish.body), {{}, wish.idempotency, wish.by});
+  if (duty.wait > Duration{} && result.outcomeCode == static_cast<std::uint32_t>(OutcomeCode::Locked))
+    result.queuedIn = state()->leader->term;
+  return result;
+}
+
+Answer<DutyResult> FakeCluster::carryOut(const AbandonLockDuty& duty) {
+  const std::lock_guard lock(mutex_);
+  abandonedLocks_.push_back(duty);
+  return DutyResult();
+}
+
+std::vector<AcquireLockDuty> FakeCluster::lockRequests() const {
+  const std::lock_guard lock(mutex_);
+  return lockRequests_;
+}
+
+std::vector<AbandonLockDuty> FakeCluster::abandonedLocks() const {
+  const std::lock_guard lock(mutex_);
+  return abandonedLocks_;
 }
 
 Answer<DutyResult> FakeCluster::carryOut(const RenewSessionDuty& duty) const {

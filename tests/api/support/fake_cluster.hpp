@@ -52,6 +52,9 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::vector<JoinRequest> joins() const;
   std::vector<WriteOptions> writes() const;
   int barriers() const;
+  // A request for a held lock is reported as queued, but the test has to grant it.
+  std::vector<AcquireLockDuty> lockRequests() const;
+  std::vector<AbandonLockDuty> abandonedLocks() const;
 
   NodeView view;
   std::optional<DiskRoom> room;
@@ -103,6 +106,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   Answer<DutyResult> carryOut(const FinishUpgradeDuty& duty);
   Answer<DutyResult> carryOut(const RenewSessionDuty& duty) const;
   Answer<DutyResult> carryOut(const AcquireLockDuty& duty);
+  Answer<DutyResult> carryOut(const AbandonLockDuty& duty);
   Answer<DutyResult> carryOut(const RenewWorkerDuty& duty);
   Answer<DutyResult> carryOut(const GroupLoadsDuty& duty) const;
   static Answer<DutyResult> carryOut(const StopCheckDuty& duty);
@@ -120,6 +124,8 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::shared_ptr<const Membership> membership_;
   std::vector<JoinRequest> joins_;
   std::vector<WriteOptions> writes_;
+  std::vector<AcquireLockDuty> lockRequests_;
+  std::vector<AbandonLockDuty> abandonedLocks_;
   int barriers_ = 0;
   std::vector<CommandBody> unapplied_;
   std::function<void()> eventNotice_, changeNotice_;

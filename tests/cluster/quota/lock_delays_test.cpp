@@ -5,7 +5,7 @@
 
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/replication/scripted_cluster.hpp"
-#include "controller/leader_sessions.hpp"
+#include "controller/leader_locks.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -16,7 +16,7 @@ class ManyLockDelays : public testing::Test {
  protected:
   void SetUp() override {
     cluster_.found();
-    leader_.emplace(node_.loop, node_.log, node_.coordinator, keeper_);
+    leader_.emplace(node_.loop, node_.coordinator, keeper_);
   }
   const ClusterState& state() const { return node_.coordinator.current(); }
   std::string session(Duration lockDelay) {
@@ -50,7 +50,7 @@ class ManyLockDelays : public testing::Test {
   ScriptedCluster cluster_;
   ScriptedNode& node_ = cluster_.start(1);
   SessionKeeper keeper_;
-  std::optional<LeaderSessions> leader_;
+  std::optional<LeaderLocks> leader_;
 };
 
 TEST_F(ManyLockDelays, LongOnesRefuseFurtherLongOnesAndAllAreHonored) {

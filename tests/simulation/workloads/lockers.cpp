@@ -16,7 +16,10 @@ constexpr const char* kKey = "lock";
 }  // namespace
 
 Lockers::Lockers(Cluster& cluster) : cluster_(cluster), dice_(cluster.plan().seed ^ 0x6c6f636bu) {
-  if (cluster.plan().duties && dice_.oneIn(2)) programs_.resize(dice_.between(2, 4));
+  if (cluster.plan().waitsForLocks)
+    programs_.resize(dice_.between(3, 6));
+  else if (cluster.plan().duties && dice_.oneIn(2))
+    programs_.resize(dice_.between(2, 4));
 }
 
 void Lockers::begin() {
@@ -36,6 +39,7 @@ void Lockers::turn(Program& program) {
       if (other->leads() && (!chosen->leads() || other->term() < chosen->term())) chosen = other;
   SimNode& node = *chosen;
   if (!node.coordinator().current().exists()) return;
+  checkRefused(node);
   if (program.session.empty()) return create(program, node);
   if (cluster_.scheduler().now() >= program.renewedAt + kTtl)
     return dice_.oneIn(3) ? renew(program, node) : create(program, node);
@@ -43,7 +47,8 @@ void Lockers::turn(Program& program) {
     newRequest(program, dice_.between(Duration(), 2 * kTtl));
     return;
   }
-  if (!program.lock && dice_.oneIn(2)) return acquire(program, node);
+  if (!program.lock && dice_.oneIn(2))
+    return cluster_.plan().waitsForLocks && !dice_.oneIn(8) ? wait(program, node) : acquire(program, node);
   if (program.lock && dice_.oneIn(4)) return release(program, node);
   renew(program, node);
 }
@@ -61,6 +66,7 @@ bool Lockers::waitsFor(Program& program, std::uint64_t request, SimNode& node) {
 
 void Lockers::create(Program& program, SimNode& node) {
   program.session.clear();
+  program.waiter = 0;
   program.lock = LogIndex();
   const MonotonicTime begun = cluster_.scheduler().now();
   const SessionSpec spec{.ttl = kTtl, .lockDelay = dice_.between(Duration(), Duration(500ms))};
@@ -99,9 +105,40 @@ void Lockers::acquire(Program& program, SimNode& node) {
       });
 }
 
+// Joins the queue, or ends the wait and learns its result.
+void Lockers::wait(Program& program, SimNode& node) {
+  const bool ends = program.waiter != 0;
+  const std::uint64_t waiter = ends ? std::exchange(program.waiter, 0) : ++lastWaiter_;
+  const std::string value = "waiter " + text(waiter);
+  Command command;
+  command.body = AcquireLock{kKey, value, program.session};
+  const Duration time = ends ? Duration() : dice_.between(Duration(1ms), Duration(2s));
+  node.gate().ask(AcquireLockDuty{encodeCommand(command), waiter, time},
+                  cluster_.scheduler().now() + kLockLimit,
+                  [this, &program, &node, waiter, value,
+                   request = newRequest(program, kLockLimit)](const Result<DutyResult>& result) {
+                    if (!waitsFor(program, request, node) || !result) return;
+                    const auto code = static_cast<OutcomeCode>(result.value().outcomeCode);
+                    if (result.value().queuedIn)
+                      program.waiter = waiter;
+                    else if (code == OutcomeCode::Applied)
+                      took(program, LogIndex(result.value().outcomeVersion));
+                    else if (code != OutcomeCode::NoSession)
+                      refused_.insert(value);
+                  });
+}
+
+void Lockers::checkRefused(const SimNode& node) {
+  const StoredValue* value = node.coordinator().current().findValue(kKey);
+  if (value != nullptr && refused_.contains(std::string(value->bytes)))
+    cluster_.verdict().broken("LocksExclude",
+                              "the refused " + std::string(value->bytes) + " has got the lock");
+}
+
 // A release without a response may be applied later and free a reacquired lock, so the session is abandoned.
 void Lockers::release(Program& program, SimNode& node) {
   const std::string session = std::exchange(program.session, {});
+  program.waiter = 0;
   program.lock = LogIndex();
   node.coordinator().propose(
       ReleaseLock{kKey, "", session}, {}, cluster_.scheduler().now() + kLockLimit,
