@@ -4,13 +4,13 @@
 #include <memory>
 
 #include "api/common/list_size.hpp"
+#include "api/common/request_fields.hpp"
 #include "base/text.hpp"
 #include "consul/wire/checks.hpp"
 #include "consul/wire/node_names.hpp"
 #include "discovery/instances.hpp"
 #include "http/common/errors.hpp"
 #include "http/common/query.hpp"
-#include "http/server/accept.hpp"
 
 namespace clusterkit::consul {
 namespace {
@@ -158,13 +158,13 @@ void CatalogHandler::read(http::Call& call, const List& list) {
     }
   };
   const bool isStranger = gate_.isStranger(call.request);
-  const auto asked = std::make_shared<const Asked>(
-      Asked{list,
-            {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters),
-             parseNear(parameters, api_), parameters.all("tag"), parameters.flag("passing"),
-             parseFilter(parameters), isStranger ? Definitions::Hidden : Definitions::Shown},
-            (isStranger ? "public " : "") + responseKeyOf(call.request),
-            http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
+  const auto asked = std::make_shared<const Asked>(Asked{
+      list,
+      {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters), parseNear(parameters, api_),
+       http::withoutRepeats(parameters.all("tag")), parameters.flag("passing"), parseFilter(parameters),
+       isStranger ? Definitions::Hidden : Definitions::Shown},
+      (isStranger ? "public " : "") + responseKeyOf(call.request),
+      http::SharedResponses::codingFor(call.request)});
   const Selection refusedBeforeTheWait(asked->wanted.filter, list.fields);
   Subject subject;
   subject.index = [asked](const ClusterState& state) { return asked->list.index(state, asked->wanted); };

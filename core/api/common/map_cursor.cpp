@@ -22,4 +22,8 @@ std::optional<MapCursor> parseMapCursor(const Query& query) {
   refuseRequest("since must be the cursor of an earlier response, it is " + inQuotes(all));
 }
 
+void refuseCursorAhead() {
+  throw RequestError(ErrorCode::notReady, "this node has not reached the cursor yet; try another node");
+}
+
 }  // namespace clusterkit::http

@@ -14,7 +14,8 @@ namespace clusterkit::http {
 struct MapCursor {
   ClusterId cluster;  // A restore changes the id, because it may reuse indexes.
   LogIndex index;     // The client has all changes up to this index.
-  // This is a hash of the nodes, their roles and their stores; roles have no index. It is 0 for a group.
+  // This is a hash of the nodes, their roles and their stores; roles have no index. It is 0 for a group, and
+  // describes the filter for the changes of a service.
   std::uint64_t nodes = 0;
 
   // Returns whether the client has seen changes that this node has not applied yet.
@@ -26,5 +27,8 @@ struct MapCursor {
 
 // Parses the parameter `since`, if there is one. Throws RequestError (400) if it is not a cursor.
 std::optional<MapCursor> parseMapCursor(const Query& query);
+
+// Throws RequestError (503) for a cursor that isAheadOf() the node's state.
+[[noreturn]] void refuseCursorAhead();
 
 }  // namespace clusterkit::http

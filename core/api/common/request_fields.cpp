@@ -1,6 +1,7 @@
 #include "api/common/request_fields.hpp"
 
 #include <limits>
+#include <set>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -30,6 +31,12 @@ Duration waitIn(const Query& query, Duration otherwise) {
   if (!wait || *wait > std::chrono::minutes(5))
     refuseRequest("query parameter 'wait' must be a time from 0s to 5m, such as 30s");
   return *wait;
+}
+
+std::vector<std::string> withoutRepeats(std::vector<std::string> values) {
+  std::set<std::string> seen;
+  std::erase_if(values, [&seen](const std::string& value) { return !seen.insert(value).second; });
+  return values;
 }
 
 }  // namespace clusterkit::http

@@ -7,6 +7,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "http/server/accept.hpp"
+
 namespace clusterkit::http {
 namespace {
 
@@ -33,6 +35,10 @@ std::string cacheKeyOf(const SharedResponses::Subject& subject) {
 }
 
 }  // namespace
+
+SharedResponses::Coding SharedResponses::codingFor(const Request& request) {
+  return acceptsGzip(request) ? Coding::Gzip : Coding::Plain;
+}
 
 std::optional<Response> SharedResponses::find(const ClusterState& state, const Subject& subject) {
   const Version version{state.facts->id, subject.changedAt, state.topologyIndex};

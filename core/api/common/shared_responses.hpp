@@ -38,6 +38,8 @@ class SharedResponses {
   SharedResponses(const SharedResponses&) = delete;
   SharedResponses& operator=(const SharedResponses&) = delete;
 
+  static Coding codingFor(const Request& request);
+
   // Returns a response with the JSON of `state`. Calls `write` unless the body of an equal state is cached.
   Response respond(const ClusterState& state, const Subject& subject,
                    const std::function<std::string()>& write);

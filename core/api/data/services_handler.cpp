@@ -14,14 +14,17 @@
 #include "api/common/stream_authorization.hpp"
 #include "api/data/prometheus_targets.hpp"
 #include "api/data/routes.hpp"
+#include "api/data/service_changes_poll.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-ServiceQuery queryOf(const Query& query) {
+ServiceFilter filterOf(const Query& query, std::string service) {
   const auto want = query.flag("passing") ? ServiceQuery::Want::PassingOnly : ServiceQuery::Want::All;
-  return {{}, query.all("tag"), {}, want};
+  std::vector<std::string> tags = withoutRepeats(query.all("tag"));
+  std::ranges::sort(tags);
+  return {std::move(service), std::move(tags), query.text("node").value_or(""), want};
 }
 
 void writeServiceSummary(JsonText& json, const ServiceSummary& service) {
@@ -90,8 +93,7 @@ class ServicePoll final : public LongPoll {
   Response current() const {
     const auto state = api_.reader.state();
     permit_.require(*state);
-    if (since_.isAheadOf(*state))
-      throw RequestError(ErrorCode::notReady, "this node has not reached the cursor yet; try another node");
+    if (since_.isAheadOf(*state)) refuseCursorAhead();
     return respond_(*state);
   }
 
@@ -115,11 +117,12 @@ class ServicesHandler {
   void prometheusTargets(Call& call) const;
   // Uses the cache, because clients that watch the events all send this request at once after a change.
   // `service` is the one that the list shows, or empty for all. `write` may run later, on the render thread.
-  void respondShared(Responder& to, std::string key, const std::string& service,
+  void respondShared(Call& call, const std::string& service,
                      std::function<std::string(const ClusterState&)> write) const;
 
   const Cluster& cluster_;
   mutable SharedResponses responses_;
+  mutable ServiceChanges changes_{cluster_, responses_};
 };
 
 void ServicesHandler::addTo(Router& router) {
@@ -131,25 +134,27 @@ void ServicesHandler::addTo(Router& router) {
       {Method::get, "/v1/prometheus-targets", read, 0, [this](Call& call) { prometheusTargets(call); }});
 }
 
-void ServicesHandler::respondShared(Responder& to, std::string key, const std::string& service,
+void ServicesHandler::respondShared(Call& call, const std::string& service,
                                     std::function<std::string(const ClusterState&)> write) const {
   const auto versionOf = [](const ClusterState& state, const std::string& name) {
     return name.empty() ? state.serviceIndex.checkedAt : changedAt(state, name);
   };
   const auto state = cluster_.reader.state();
-  if (std::optional<Response> known = responses_.find(*state, {key, versionOf(*state, service)})) {
+  std::string key = cacheKey(call.request);
+  const SharedResponses::Coding coding = SharedResponses::codingFor(call.request);
+  if (std::optional<Response> known = responses_.find(*state, {key, versionOf(*state, service), coding})) {
     known->position = positionOf(*state);
-    return to.respond(*std::move(known));
+    return call.responder.respond(*std::move(known));
   }
   const bool large = service.empty() ? isLargeCatalog(*state) : isLargeService(*state, service);
-  respondWithList(
-      cluster_, to, large,
-      [this, versionOf, service, key = std::move(key), write = std::move(write)](const ClusterState& newest) {
-        Response response =
-            responses_.respond(newest, {key, versionOf(newest, service)}, [&] { return write(newest); });
-        response.position = positionOf(newest);
-        return response;
-      });
+  respondWithList(cluster_, call.responder, large,
+                  [this, versionOf, service, coding, key = std::move(key),
+                   write = std::move(write)](const ClusterState& newest) {
+                    Response response = responses_.respond(newest, {key, versionOf(newest, service), coding},
+                                                           [&] { return write(newest); });
+                    response.position = positionOf(newest);
+                    return response;
+                  });
 }
 
 void ServicesHandler::list(Call& call) const {
@@ -157,7 +162,7 @@ void ServicesHandler::list(Call& call) const {
   const auto node = query.text("node");
   if (node && node->empty()) refuseRequest("query parameter 'node' must not be empty");
   requireCluster(*cluster_.reader.state());
-  respondShared(call.responder, cacheKey(call.request), {}, [node](const ClusterState& state) {
+  respondShared(call, {}, [node](const ClusterState& state) {
     if (node) return servicesOfNodeJson(state, *node);
     JsonText json;
     json.beginObject().key("services").beginArray();
@@ -167,25 +172,27 @@ void ServicesHandler::list(Call& call) const {
 }
 
 void ServicesHandler::show(Call& call) const {
-  const Query query(call.request.query, {"passing", "node", "since", "wait"}, {"tag"});
+  const Query query(call.request.query, {"passing", "node", "since", "wait", "changes"}, {"tag"});
   requireCluster(*cluster_.reader.state());
   const std::string& name = call.path[0];
-  const auto write = [name, node = query.text("node").value_or(""),
-                      wanted = queryOf(query)](const ClusterState& state) {
+  ServiceFilter filter = filterOf(query, name);
+  const Duration wait = waitIn(query, Duration{});
+  const std::optional<MapCursor> since = parseMapCursor(query);
+  if (query.flag("changes")) return changes_.serve(call, ServiceWatch(std::move(filter), since), wait);
+  const auto write = [name, filter = std::move(filter)](const ClusterState& state) {
     JsonText json;
     json.beginObject().field("service", name).field("changed_at", changedAt(state, name).value);
     json.key("instances").beginArray();
-    for (const ServiceView& instance : findInstances(state, {name, wanted.tags, node, wanted.want}))
+    for (const ServiceView& instance : findInstances(state, filter.query()))
       writeService(json, state, instance);
     json.endArray().field("cursor", MapCursor{state.facts->id, changedAt(state, name)}.text());
     return json.endObject().take();
   };
-  const Duration wait = waitIn(query, Duration{});
-  const std::optional<MapCursor> since = parseMapCursor(query);
-  if (!since) return respondShared(call.responder, cacheKey(call.request), name, write);
-  const auto respond = [this, name, write, key = cacheKey(call.request)](const ClusterState& state) {
+  if (!since) return respondShared(call, name, write);
+  const auto respond = [this, name, write, key = cacheKey(call.request),
+                        coding = SharedResponses::codingFor(call.request)](const ClusterState& state) {
     Response response =
-        responses_.respond(state, {key, changedAt(state, name)}, [&] { return write(state); });
+        responses_.respond(state, {key, changedAt(state, name), coding}, [&] { return write(state); });
     response.position = positionOf(state);
     return response;
   };
@@ -197,8 +204,9 @@ void ServicesHandler::prometheusTargets(Call& call) const {
   const Query query(call.request.query, {"passing"}, {"service", "tag"});
   requireCluster(*cluster_.reader.state());
   respondShared(
-      call.responder, cacheKey(call.request), {},
-      [named = query.all("service"), wanted = queryOf(query)](const ClusterState& state) {
+      call, {},
+      [named = withoutRepeats(query.all("service")),
+       wanted = filterOf(query, {})](const ClusterState& state) {
         std::vector<std::string> services = named;
         if (services.empty())
           for (const ServiceSummary& service : listServices(state)) services.push_back(service.service);

@@ -54,8 +54,7 @@ class GroupChangesPoll final : public LongPoll {
   }
 
   Response response(const ClusterState& state) const {
-    if (since_.isAheadOf(state))
-      throw RequestError(ErrorCode::notReady, "this node has not reached the cursor yet; try another node");
+    if (since_.isAheadOf(state)) refuseCursorAhead();
     const Group& group = requireGroup(state, group_);
     const bool full = needsAll(state, group);
     JsonText json;

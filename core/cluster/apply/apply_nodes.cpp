@@ -19,6 +19,13 @@ bool hasSameHost(const NodeSpec& a, const NodeSpec& b) {
   return hostIn(a.httpAddress) == hostIn(b.httpAddress);
 }
 
+// Instances show the address and zone of their node, and why it fails. That reason can change while the node's
+// condition stays critical.
+bool changesItsInstances(const NodeRecord& before, const NodeRecord& after, bool staysCritical) {
+  return before.spec.httpAddress != after.spec.httpAddress || before.spec.zone != after.spec.zone ||
+         (staysCritical && before.status != after.status && !(isLive(before.status) && isLive(after.status)));
+}
+
 bool isPlainText(std::string_view text, std::size_t limit) {
   const auto control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
   return text.size() <= limit && isUtf8(text) && std::none_of(text.begin(), text.end(), control);
@@ -74,8 +81,9 @@ void putNode(ApplyStep& step, std::shared_ptr<const NodeRecord> node) {
     atOldAddress = state.services;
   takeFixedServices(step, before.get(), *node);
   if (atOldAddress) emitNewAddressOf(step, node->spec.id, *atOldAddress);
-  if (before && (before->spec.httpAddress != node->spec.httpAddress || before->spec.zone != node->spec.zone))
-    markServicesOf(step, node->spec.id);
+  const bool staysCritical =
+      std::min(conditionBefore, conditionOf(state, node->spec.id)) == CheckStatus::Critical;
+  if (before && changesItsInstances(*before, *node, staysCritical)) markServicesOf(step, node->spec.id);
   if (before) outdateCancellation(state, *before, *node);
   state.topologyIndex = step.index;
   step.nodesChanged = true;

@@ -90,7 +90,7 @@ struct OwnedPartitions {
 };
 OwnedPartitions ownedBy(const ClusterState& state, MemberId member);
 
-// --- Services (apply_fixed_services.cpp, apply_service.cpp) ---
+// --- Services (apply_fixed_services.cpp, apply_service.cpp, store_service.cpp) ---
 
 // The services that a node's configuration names now are those of `node`, and before were those of `before` (null: none).
 void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeRecord& node);

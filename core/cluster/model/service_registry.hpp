@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/persistent_map.hpp"
+#include "cluster/fields/change_log.hpp"
 #include "cluster/fields/record_fields.hpp"
 #include "cluster/model/node.hpp"
 #include "services/spec/service_check.hpp"
@@ -167,6 +168,16 @@ inline bool fits(const PersistentMap<ParkedService>::Entry& parked) {
   return parked.value.service && checkService(*parked.value.service).empty();
 }
 
+// An InstanceChange names an instance that has changed. It also describes the instance before the change, as
+// far as needed to rule out that it matched a filter.
+struct InstanceChange {
+  std::string key;         // This is the instance's keyOnNode().
+  std::uint64_t tags = 0;  // This is a Bloom filter.
+  bool existed = false, passedChecks = false;
+
+  friend auto operator<=>(const InstanceChange&, const InstanceChange&) = default;
+};
+
 // ServiceIndex is derived from the services and their nodes, and is not part of a snapshot.
 struct ServiceIndex {
   PersistentMap<ServicePointer> byName;  // The key is serviceKey(name, key on the node).
@@ -177,6 +188,8 @@ struct ServiceIndex {
   // `changedAt` maps a service name to the last change of its instances, their statuses or their nodes.
   // Everything before the snapshot that this node last loaded counts as changed at that snapshot's index.
   PersistentMap<LogIndex> changedAt;
+  // `instanceChanges` maps a service name to its latest changes (service_changes.hpp).
+  PersistentMap<ChangeLog<InstanceChange>> instanceChanges;
   LogIndex listedAt;    // A service or an external node was last added or removed at this index.
   LogIndex vanishedAt;  // A service last lost its final instance at this index.
   LogIndex checkedAt;   // The status of any check last changed at this index.

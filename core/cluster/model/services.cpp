@@ -68,6 +68,14 @@ class Conditions {
   CheckStatus condition_ = CheckStatus::Critical;
 };
 
+std::optional<ServiceView> viewIfWanted(const ServicePointer& service, const ServiceQuery& query,
+                                        Conditions& conditions) {
+  if (!hasTags(service->spec, query.tags)) return std::nullopt;
+  const CheckStatus status = conditions.of(*service);
+  if (status != CheckStatus::Passing && query.want == ServiceQuery::Want::PassingOnly) return std::nullopt;
+  return ServiceView{service, status};
+}
+
 }  // namespace
 
 NodeAddress addressOf(const NodeRecord& node) {
@@ -176,14 +184,23 @@ std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQ
   std::vector<ServiceView> found;
   Conditions conditions(state);
   const std::string prefix = serviceKey(query.service, query.node.empty() ? "" : keyOnNode(query.node, ""));
-  for (auto at = state.serviceIndex.byName.from(prefix); at && at->key.starts_with(prefix); ++at) {
-    const ServiceRecord& service = *at->value;
-    if (!hasTags(service.spec, query.tags)) continue;
-    const CheckStatus status = conditions.of(service);
-    if (status == CheckStatus::Passing || query.want == ServiceQuery::Want::All)
-      found.push_back({at->value, status});
-  }
+  for (auto at = state.serviceIndex.byName.from(prefix); at && at->key.starts_with(prefix); ++at)
+    if (auto view = viewIfWanted(at->value, query, conditions)) found.push_back(*std::move(view));
   return found;
+}
+
+std::optional<ServiceView> findInstance(const ClusterState& state, const ServiceQuery& query,
+                                        std::string_view key) {
+  const ServicePointer* service = state.serviceIndex.byName.find(serviceKey(query.service, key));
+  if (service == nullptr || (!query.node.empty() && (*service)->node != query.node)) return std::nullopt;
+  Conditions conditions(state);
+  return viewIfWanted(*service, query, conditions);
+}
+
+bool hasInstances(const ServiceIndex& index, std::string_view service) {
+  const std::string prefix = serviceKey(service, "");
+  const auto first = index.byName.from(prefix);
+  return first && first->key.starts_with(prefix);
 }
 
 std::string applicationAddress(const ClusterState& state, MemberId member) {
@@ -235,9 +252,7 @@ bool addToIndex(ServiceIndex& index, const ServicePointer& service) {
 
 void dropFromIndex(ServiceIndex& index, const ServiceRecord& service) {
   index.byName.erase(nameKey(service));
-  const std::string prefix = serviceKey(service.spec.service, "");
-  if (const auto other = index.byName.from(prefix); !other || !other->key.starts_with(prefix))
-    index.spellings.erase(spellingKey(service.spec.service));
+  if (!hasInstances(index, service.spec.service)) index.spellings.erase(spellingKey(service.spec.service));
   for (const ServiceCheck& check : service.checks)
     index.byCheck.erase(keyOnNode(service.node, check.spec.id));
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -62,6 +63,10 @@ struct ServiceQuery {
 };
 // By node, then by id.
 std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQuery& query);
+// Returns the instance with this keyOnNode(), if findInstances() would list it.
+std::optional<ServiceView> findInstance(const ClusterState& state, const ServiceQuery& query,
+                                        std::string_view key);
+bool hasInstances(const ServiceIndex& index, std::string_view service);
 
 // Returns the address of the followed service on a node, or an empty string if the node has no instance.
 std::string applicationAddress(const ClusterState& state, MemberId member);

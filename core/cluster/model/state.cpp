@@ -28,7 +28,7 @@ void ClusterState::seedMaps(HashSeed seed) {
   renew(nodesByMember, serviceIndex.byName, serviceIndex.byCheck, serviceIndex.changedAt, idempotencyOrder,
         retiredOrder, sessionsByCheck, heldLocks, consulIndex.deletedAt, consulIndex.recent,
         partitionsByWorker, serviceIndex.spellings, queryIndex.byName, queryIndex.bySession, keptResults,
-        groupChanges);
+        groupChanges, serviceIndex.instanceChanges);
 }
 
 const NodeRecord* ClusterState::findNode(std::string_view id) const noexcept {
