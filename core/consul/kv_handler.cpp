@@ -9,6 +9,7 @@
 #include "consul/wire/entries.hpp"
 #include "consul/wire/errors.hpp"
 #include "consul/writes.hpp"
+#include "http/server/compression.hpp"
 
 namespace clusterkit::consul {
 namespace {
@@ -35,7 +36,10 @@ http::Response entryResponse(const ClusterState& state, const std::string& key) 
   JsonText json;
   json.beginArray();
   writeEntry(json, key, *value, holderOf(state, key));
-  return http::jsonResponse(json.endArray().take());
+  http::Response response = http::jsonResponse(json.endArray().take());
+  // Compressing one value would take several times as long as reading it.
+  if (response.body.view().size() >= http::kMinGzipBytes) response.cacheControl = http::kNoStoreNoTransform;
+  return response;
 }
 
 // The bytes are untrusted, so a browser must show them as text, if at all.
@@ -55,7 +59,8 @@ http::Response listResponse(std::string list, bool mayBeEmpty) {
 }
 
 Subject oneKey(const std::string& key, http::Response (*answer)(const ClusterState&, const std::string&)) {
-  return {[key](const ClusterState& state) { return keyIndex(state, key); },
+  return {{.subjects = {http::subjectOf(http::Topic::ConsulValue, key)}},
+          [key](const ClusterState& state) { return keyIndex(state, key); },
           [key, answer](const ClusterState& state) { return answer(state, key); }};
 }
 
@@ -64,7 +69,10 @@ Subject treeBelow(const std::string& prefix, std::function<http::Response(const 
   const auto isLarge = [prefix](const ClusterState& state) {
     return http::isLargeRange(state.consulValues, prefix);
   };
-  return {[index](const ClusterState& state) { return index->at(state); }, std::move(respond), isLarge,
+  return {{.prefixes = {http::subjectOf(http::Topic::ConsulValue, prefix)}},
+          [index](const ClusterState& state) { return index->at(state); },
+          std::move(respond),
+          isLarge,
           [index, isLarge](const ClusterState& state) { return index->needsScan(state) && isLarge(state); }};
 }
 

@@ -1,32 +1,17 @@
 #include "api/common/shared_responses.hpp"
 
-#include <Poco/DeflatingStream.h>
-
 #include <iterator>
-#include <sstream>
-#include <stdexcept>
 #include <utility>
 
-#include "http/server/accept.hpp"
+#include "http/server/compression.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-std::string gzipped(std::string_view bytes) {
-  constexpr int kFastest = 1;  // other lists wait meanwhile
-  std::ostringstream out;
-  Poco::DeflatingOutputStream gzip(out, Poco::DeflatingStreamBuf::STREAM_GZIP, kFastest);
-  gzip.write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  gzip.close();
-  if (!gzip || !out) throw std::runtime_error("a response could not be compressed");
-  return std::move(out).str();
-}
-
 Response responseWith(Bytes body, SharedResponses::Coding coding) {
   Response response;
   response.body = Body(std::move(body));
-  if (coding == SharedResponses::Coding::Gzip)
-    response.with("Content-Encoding", "gzip").with("Vary", "Accept-Encoding");
+  if (coding == SharedResponses::Coding::Gzip) markAsGzipped(response);
   return response;
 }
 
@@ -37,7 +22,7 @@ std::string cacheKeyOf(const SharedResponses::Subject& subject) {
 }  // namespace
 
 SharedResponses::Coding SharedResponses::codingFor(const Request& request) {
-  return acceptsGzip(request) ? Coding::Gzip : Coding::Plain;
+  return takesGzip(request) ? Coding::Gzip : Coding::Plain;
 }
 
 std::optional<Response> SharedResponses::find(const ClusterState& state, const Subject& subject) {
@@ -61,7 +46,7 @@ Response SharedResponses::respond(const ClusterState& state, const Subject& subj
   if (std::optional<Response> known = find(state, subject)) return *std::move(known);
   const Version version{state.facts->id, subject.changedAt, state.topologyIndex};
   std::string text = write();
-  const Coding coding = text.size() >= kGzipFrom ? subject.accepted : Coding::Plain;
+  const Coding coding = text.size() >= kMinSharedGzipBytes ? subject.accepted : Coding::Plain;
   if (coding == Coding::Gzip) text = gzipped(text);
   text.shrink_to_fit();
   Bytes body = std::make_shared<const std::string>(std::move(text));

@@ -22,7 +22,6 @@ namespace clusterkit::http {
 class SharedResponses {
  public:
   static constexpr std::size_t kBudget = 32 * 1024 * 1024;
-  static constexpr std::size_t kGzipFrom = 4 * 1024;
 
   enum class Coding : std::uint8_t { Plain, Gzip };
   struct Subject {
