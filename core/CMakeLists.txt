@@ -30,7 +30,7 @@ clusterkit_folder(host/ports IN host USES host/instance)
 
 # HTTP without routes
 clusterkit_folder(http/common USES base LINK $<BUILD_INTERFACE:Boost::headers> Poco::Foundation)
-clusterkit_folder(http/client USES net tls http/common)
+clusterkit_folder(http/client USES net tls http/common LINK Poco::Foundation)
 clusterkit_folder(http/admission IN http_server)
 clusterkit_folder(http/parser IN http_server USES tls http/common LINK Boost::headers)
 clusterkit_folder(http/server USES net tls runtime http/common http/admission http/parser EXPOSES Poco::Net Poco::Foundation)
