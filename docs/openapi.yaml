@@ -1048,12 +1048,6 @@ paths:
         - {name: wait, in: query, description: 'How long a poll waits for an item, 0s to 5m', schema: {type: string, default: 30s}}
         - {name: Last-Event-ID, in: header, description: 'Of a stream, where the client was. It takes precedence over `cursor`.', schema: {type: string}}
         - {name: X-ClusterKit-Cursors, in: header, description: 'Adds `cursor` to the items of a poll that end a transaction', schema: {type: string}}
-        - name: X-ClusterKit-Until-Unlocked
-          in: header
-          description: >-
-            A poll of one `key` then ends when nobody holds the key's lock and the node has reached `X-ClusterKit-Seen-Index`, instead of at the
-            first item.
-          schema: {type: string}
       responses:
         '200':
           description: Items, or none when `wait` is over.

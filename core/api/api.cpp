@@ -5,6 +5,7 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/cluster_identity.hpp"
 #include "api/common/endpoint_call.hpp"
+#include "api/common/state_feed.hpp"
 #include "api/data/routes.hpp"
 #include "api/explain/routes.hpp"
 #include "api/groups/routes.hpp"
@@ -85,7 +86,7 @@ std::shared_ptr<Inquiries> Api::makeInquiries(const Backends& backends, const Pe
 
 void Api::attach(const HttpServer& server) {
   meters_.stats = &server.stats();
-  cluster_.reader.onEvents(server.signaller());
+  wakeOnChanges(cluster_, server);
 }
 
 std::variant<BodyLimit, Response> Api::admit(const Request& head) {

@@ -147,7 +147,7 @@ void AgentHandler::showService(http::Call& call) const {
   };
   const Parameters waiting("stale&index=" + std::to_string(present->changedAt.value) +
                            "&wait=" + http::percentEncode(parameters.text("wait")));
-  respondToRead(api_, call, waiting, {index, respond});
+  respondToRead(api_, call, waiting, {interestIn({http::Topic::Catalog}), index, respond});
 }
 
 void AgentHandler::listChecks(http::Call& call) const {

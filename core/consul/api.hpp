@@ -6,6 +6,7 @@
 #include <string>
 
 #include "api/common/access_gate.hpp"
+#include "api/common/state_feed.hpp"
 #include "consul/wire/options.hpp"
 #include "facade/service_api.hpp"
 #include "http/server/http_server.hpp"
@@ -23,7 +24,7 @@ class Api final : public http::RequestHandler {
 
   const http::Router& router() const { return router_; }
   // Makes changes of the cluster wake the blocking queries of `server`. Call it before the server starts.
-  void attach(const http::HttpServer& server) { cluster_.reader.onChanges(server.signaller()); }
+  void attach(const http::HttpServer& server) { http::wakeOnChanges(cluster_, server); }
 
   std::variant<http::BodyLimit, http::Response> admit(const http::Request& head) override;
   std::optional<std::variant<http::BodyLimit, http::Response>> tryAdmit(const http::Request& head) override;

@@ -99,6 +99,14 @@ LogIndex indexOfNames(const ClusterState& state, const Wanted& wanted) {
   return std::max(state.serviceIndex.listedAt, looksAtNodes ? state.topologyIndex : LogIndex());
 }
 
+// Returns the subjects that `index`, one of the three functions above, depends on.
+http::Interest interestOf(decltype(&indexOfCatalog) index, const Wanted& wanted) {
+  if (index == indexOfNames) return interestIn({http::Topic::ServiceList, http::Topic::Map});
+  if (index == indexOfInstances && !equalsIgnoreCase(wanted.name, discovery::kOwnService))
+    return {.subjects = {http::serviceSubject(wanted.name)}};
+  return interestIn({http::Topic::Catalog, http::Topic::Map});
+}
+
 }  // namespace
 
 void CatalogHandler::addTo(http::Router& router) {
@@ -128,12 +136,13 @@ void CatalogHandler::addTo(http::Router& router) {
   addRead(router, "/v1/health/state/{status}", {filter::checkFields(), writeChecksIn, indexOfCatalog});
   router.add({http::Method::get, "/v1/catalog/datacenters", http::RequiredAccess::read(AccessArea::Services),
               0, [this](http::Call& call) {
-                respondToRead(api_, call, Parameters(call.request.query),
-                              {[](const ClusterState&) { return LogIndex(1); },
-                               [this](const ClusterState&) {
-                                 return http::jsonResponse(
-                                     JsonText().beginArray().string(datacenter_).endArray().take());
-                               }});
+                respondToRead(
+                    api_, call, Parameters(call.request.query),
+                    {interestIn({http::Topic::Constant}), [](const ClusterState&) { return LogIndex(1); },
+                     [this](const ClusterState&) {
+                       return http::jsonResponse(
+                           JsonText().beginArray().string(datacenter_).endArray().take());
+                     }});
               }});
 }
 
@@ -167,6 +176,7 @@ void CatalogHandler::read(http::Call& call, const List& list) {
       http::SharedResponses::codingFor(call.request)});
   const Selection refusedBeforeTheWait(asked->wanted.filter, list.fields);
   Subject subject;
+  subject.interest = interestOf(list.index, asked->wanted);
   subject.index = [asked](const ClusterState& state) { return asked->list.index(state, asked->wanted); };
   subject.answer = [this, asked](const ClusterState& state) {
     return responses_.respond(state, asked->in(state), [&] {

@@ -48,7 +48,7 @@ void EventHandler::list(http::Call& call) {
     return last;
   };
   respondToRead(api_, call, parameters,
-                {index, [forListed](const ClusterState& state) {
+                {interestIn({http::Topic::UserEvents}), index, [forListed](const ClusterState& state) {
                    JsonText json;
                    json.beginArray();
                    forListed(state, [&json](const UserEvent& event) { writeUserEvent(json, event); });

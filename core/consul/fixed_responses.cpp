@@ -70,9 +70,10 @@ void addFixedResponses(http::Router& router, const facade::Cluster& api, const O
                 [](http::Call& call) { call.responder.respond(noAcl()); }});
   const auto addFixed = [&](const char* path, const std::string& body) {
     router.add({Method::get, path, reads, 0, [&api, body](http::Call& call) {
-                  respondToRead(api, call, Parameters(call.request.query),
-                                {[](const ClusterState&) { return LogIndex(1); },
-                                 [body](const ClusterState&) { return http::jsonResponse(body); }});
+                  respondToRead(
+                      api, call, Parameters(call.request.query),
+                      {interestIn({http::Topic::Constant}), [](const ClusterState&) { return LogIndex(1); },
+                       [body](const ClusterState&) { return http::jsonResponse(body); }});
                 }});
   };
   addFixed("/v1/coordinate/nodes", "[]");

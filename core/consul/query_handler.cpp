@@ -133,7 +133,7 @@ void QueryHandler::read(http::Call& call) const {
   if (path.ends_with("/execute")) return execute(call, name);
   respondToRead(
       api_, call, Parameters(call.request.query),
-      {queriesChangedAt,
+      {interestIn({http::Topic::Queries}), queriesChangedAt,
        [path, name](const ClusterState& state) {
          return path.ends_with("/explain") ? explainQuery(state, name) : listQueries(state, path);
        },
@@ -165,7 +165,9 @@ void QueryHandler::execute(http::Call& call, const std::string& name) const {
     const auto query = http::isLargeCatalog(state) ? queryCalled(state, name) : std::nullopt;
     return query && http::isLargeService(state, query->service);
   };
-  respondToRead(api_, call, parameters, {index, respond, isSlow});
+  respondToRead(
+      api_, call, parameters,
+      {interestIn({http::Topic::Queries, http::Topic::Catalog, http::Topic::Map}), index, respond, isSlow});
 }
 
 }  // namespace clusterkit::consul

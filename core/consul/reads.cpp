@@ -23,6 +23,8 @@ class BlockingQuery final : public http::LongPoll {
                 std::optional<http::StreamAuthorization> permit)
       : api_(api), behind_(behind), end_(end), subject_(std::move(subject)), permit_(std::move(permit)) {}
 
+  void describe(http::Interest& interest) const override { interest = subject_.interest; }
+
   std::optional<http::Response> look() override {
     const auto state = api_.reader.state();
     requirePermit(*state);
@@ -102,6 +104,12 @@ class BlockingQuery final : public http::LongPoll {
 };
 
 }  // namespace
+
+http::Interest interestIn(std::initializer_list<http::Topic> topics) {
+  http::Interest interest;
+  for (const http::Topic topic : topics) interest.subjects.push_back(http::subjectOf(topic));
+  return interest;
+}
 
 void respondToRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters,
                    Subject subject) {

@@ -135,13 +135,15 @@ void respondWithSession(const facade::Cluster& api, http::Call& call) {
     http::requireVisibleSession(by, state, id);
     return oneSession(state, id);
   };
-  respondToRead(api, call, Parameters(call.request.query), {indexOfSessions, respond});
+  respondToRead(api, call, Parameters(call.request.query),
+                {interestIn({http::Topic::SessionList}), indexOfSessions, respond});
 }
 
 void respondWithSessions(const facade::Cluster& api, http::Call& call) {
   const std::string node = call.path.empty() ? "" : call.path.front();
   respondToRead(api, call, Parameters(call.request.query),
-                {indexOfSessions, [node](const ClusterState& state) { return listSessions(state, node); },
+                {interestIn({http::Topic::SessionList}), indexOfSessions,
+                 [node](const ClusterState& state) { return listSessions(state, node); },
                  [](const ClusterState& state) { return http::isLargeMap(state.sessions); }});
 }
 

@@ -31,14 +31,12 @@ class StateReader {
   // Returns the cache of events as JSON lines, in which each event is encoded once for all senders.
   virtual EventLines& eventLines() = 0;
   // Returns the latest changes of values. The changes of a publication are in it before the listener of
-  // onEvents() is called.
+  // onChanges() is called.
   virtual ValueHistory& valueHistory() = 0;
-  // Sets the listener that is called, on any thread, after every publication with events or a change of the
-  // map, when roles change, and when the node stalls. It replaces the previous listener, and may miss
+  // Sets the listener of `owner`, and replaces its previous one. Listeners are called on the publishing thread
+  // after every publication and before the next, when roles change, and when the node stalls. They may miss
   // publications from before this call.
-  virtual void onEvents(std::function<void()> notice) = 0;
-  // Works like onEvents(), but the listener is called after every publication.
-  virtual void onChanges(std::function<void()> notice) = 0;
+  virtual void onChanges(const void* owner, std::function<void()> notice) = 0;
 };
 
 }  // namespace clusterkit::facade

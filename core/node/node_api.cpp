@@ -73,20 +73,16 @@ NodeApi::NodeApi(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, Me
       local_(local) {
   coordinator_.addObserver(*this);
   // Watches and streams look again, find the node stalled, and end.
-  coordinator_.serving().onStall(lifetime_.guard([this] {
-    if (eventNotice_) eventNotice_();
-    if (changeNotice_) changeNotice_();
-  }));
+  coordinator_.serving().onStall(lifetime_.guard([this] { notifyListeners(); }));
 }
 
-void NodeApi::onEvents(std::function<void()> notice) {
-  loop_.post(
-      lifetime_.guard([this, notice = std::move(notice)]() mutable { eventNotice_ = std::move(notice); }));
+void NodeApi::onChanges(const void* owner, std::function<void()> notice) {
+  loop_.post(lifetime_.guard(
+      [this, owner, notice = std::move(notice)]() mutable { listeners_[owner] = std::move(notice); }));
 }
 
-void NodeApi::onChanges(std::function<void()> notice) {
-  loop_.post(
-      lifetime_.guard([this, notice = std::move(notice)]() mutable { changeNotice_ = std::move(notice); }));
+void NodeApi::notifyListeners() const {
+  for (const auto& [owner, notice] : listeners_) notice();
 }
 
 void NodeApi::observe(Timing& timing, MonotonicTime since) {
@@ -179,11 +175,9 @@ void NodeApi::renewMark() {
 void NodeApi::onState(const ClusterState& state, Events events) {
   valueHistory_.onState(state, events);
   // Compared, not taken from the events: a restored snapshot comes without them.
-  const bool hasEvents = std::exchange(noticedEvent_, state.nextEvent) != state.nextEvent;
-  const bool mapChanged = std::exchange(noticedTopology_, state.topologyIndex) != state.topologyIndex;
+  const bool hasEvents = std::exchange(nextEvent_, state.nextEvent) != state.nextEvent;
   if (hasEvents && valueHistory_.needsNewMark(state)) renewMark();
-  if ((hasEvents || mapChanged) && eventNotice_) eventNotice_();
-  if (changeNotice_) changeNotice_();
+  notifyListeners();
   while (!waiting_.empty() && waiting_.begin()->first <= state.appliedIndex) release(waiting_.begin());
 }
 

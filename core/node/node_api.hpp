@@ -36,8 +36,7 @@ class NodeApi final : public facade::StateReader,
 
   EventLines& eventLines() override { return lines_; }
   ValueHistory& valueHistory() override { return valueHistory_; }
-  void onEvents(std::function<void()> notice) override;
-  void onChanges(std::function<void()> notice) override;
+  void onChanges(const void* owner, std::function<void()> notice) override;
 
   void propose(CommandBody body, facade::WriteOptions options, facade::Callback<Outcome> done) override;
   void readBarrier(MonotonicTime deadline, facade::Callback<LogIndex> done) override;
@@ -45,12 +44,8 @@ class NodeApi final : public facade::StateReader,
 
   void onState(const ClusterState& state, Events events) override;
   // Long polls for the map also show the roles, which change without an event.
-  void onRole(Role, Term, MemberId) override {
-    if (eventNotice_) eventNotice_();
-  }
-  void onMembers(std::span<const Member>, LogIndex) override {
-    if (eventNotice_) eventNotice_();
-  }
+  void onRole(Role, Term, MemberId) override { notifyListeners(); }
+  void onMembers(std::span<const Member>, LogIndex) override { notifyListeners(); }
 
  private:
   struct Waiting {
@@ -66,6 +61,7 @@ class NodeApi final : public facade::StateReader,
   void observe(Timing& timing, MonotonicTime since);
   std::optional<facade::Failure> whyNoService() const;
   void renewMark();
+  void notifyListeners() const;
   void release(WaitList::iterator waiting);
 
   EventLoop& loop_;
@@ -78,9 +74,8 @@ class NodeApi final : public facade::StateReader,
   ValueHistory valueHistory_;
   bool renewsMark_ = false;  // A renewal of the watch mark is in progress.
   WaitList waiting_;
-  std::function<void()> eventNotice_, changeNotice_;
-  EventSeq noticedEvent_;  // the next one when the last notice was given
-  LogIndex noticedTopology_;
+  std::map<const void*, std::function<void()>> listeners_;
+  EventSeq nextEvent_;  // of the previous publication
   Lifetime lifetime_;
 };
 

@@ -9,6 +9,7 @@
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "api/common/subjects.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -19,6 +20,11 @@ class MapChangesPoll final : public LongPoll {
   MapChangesPoll(const Cluster& api, MapDocuments& documents, MapCursor since, bool waits,
                  StreamAuthorization permit)
       : api_(api), documents_(documents), since_(since), waits_(waits), permit_(std::move(permit)) {}
+
+  // A node that is behind the cursor may find other roles when it gets there, whatever the entry.
+  void describe(Interest& interest) const override {
+    if (!since_.isAheadOf(*api_.reader.state())) interest.subjects.push_back(subjectOf(Topic::Map));
+  }
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();
@@ -45,7 +51,7 @@ class MapChangesPoll final : public LongPoll {
     return mapCursorOf(state, *api_.reader.membership()).nodes != since_.nodes;
   }
 
-  // Every write wakes the poll, so the nodes are compared only after they may have changed.
+  // The nodes are compared only after their roles may have changed.
   bool hasNews(const ClusterState& state) {
     if (since_.isAheadOf(state)) return false;
     if (since_.cluster != state.facts->id || mapIndexOf(state) > since_.index) return true;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "api/common/subjects.hpp"
 #include "http/common/errors.hpp"
 
 namespace clusterkit::http {
@@ -38,6 +39,7 @@ EventTypes::EventTypes(std::string_view list) {
 }
 
 EventCursor::Stop EventCursor::advance(const ClusterState& state, const Take& take) {
+  advancedIn_ = state.facts->id;
   const std::uint64_t newest = state.nextEvent.value - 1;
   if (last_.value >= newest) return Stop::AtEnd;
   if (last_.value + 1 < state.oldestEvent().value) return Stop::Missing;
@@ -46,6 +48,12 @@ EventCursor::Stop EventCursor::advance(const ClusterState& state, const Take& ta
     if (types_.contains(state.events.typeOf(last_)) && !take(last_)) return Stop::Midway;
   }
   return last_.value < newest ? Stop::Midway : Stop::AtEnd;
+}
+
+void EventCursor::describe(Interest& interest) const {
+  if (types_.all()) return interest.prefixes.push_back(subjectOf(Topic::Event));
+  for (std::size_t type = 0; type < journalTypes().size(); ++type)
+    if (types_.contains(type)) interest.subjects.push_back(eventTypeSubject(type));
 }
 
 }  // namespace clusterkit::http

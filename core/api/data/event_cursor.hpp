@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "cluster/model/state.hpp"
+#include "http/server/interest.hpp"
 
 namespace clusterkit::http {
 
@@ -39,12 +40,17 @@ class EventCursor {
   using Take = std::function<bool(EventSeq)>;
   Stop advance(const ClusterState& state, const Take& take);
 
+  // These two do the work of their namesakes in Waiting.
+  void describe(Interest& interest) const;
+  void skip(const QuietSpan& quiet) { last_ = EventSeq(quiet.pass({advancedIn_.value, last_.value})); }
+
   EventSeq last() const { return last_; }  // the last event looked at, of whatever type
   const EventTypes& types() const { return types_; }
 
  private:
   EventSeq last_;
   EventTypes types_;
+  ClusterId advancedIn_;  // This is the cluster of the last advance().
 };
 
 }  // namespace clusterkit::http

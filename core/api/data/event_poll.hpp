@@ -19,6 +19,8 @@ class EventPoll final : public LongPoll {
             StreamAuthorization permit)
       : api_(api), cursor_(cursor), limit_(limit), onStall_(onStall), permit_(std::move(permit)) {}
 
+  void describe(Interest& interest) const override { cursor_.describe(interest); }
+  void skip(const QuietSpan& quiet) override { cursor_.skip(quiet); }
   std::optional<Response> look() override;
   Response giveUp() override;
 

@@ -24,6 +24,8 @@ class EventStream final : public StreamSource {
   // What a stream begins with: how long to wait before coming back, and where it begins.
   static std::string opening(EventSeq last);
 
+  void describe(Interest& interest) const override { cursor_.describe(interest); }
+  void skip(const QuietSpan& quiet) override { cursor_.skip(quiet); }
   Next take(OutputQueue& out) override;
   void beat(OutputQueue& out) override;
   void finish(OutputQueue& out) override;

@@ -7,6 +7,7 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "api/common/subjects.hpp"
 
 namespace clusterkit::http {
 
@@ -19,6 +20,8 @@ class ServiceChanges::Poll final : public LongPoll {
         waits_(waits),
         coding_(SharedResponses::codingFor(call.request)),
         permit_(call, *api_.reader.state()) {}
+
+  void describe(Interest& interest) const override { interest.subjects = {serviceSubject(watch_.service())}; }
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();

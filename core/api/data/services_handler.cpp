@@ -12,6 +12,7 @@
 #include "api/common/stalled_node.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "api/common/subjects.hpp"
 #include "api/data/prometheus_targets.hpp"
 #include "api/data/routes.hpp"
 #include "api/data/service_changes_poll.hpp"
@@ -75,6 +76,8 @@ class ServicePoll final : public LongPoll {
         waits_(waits),
         permit_(call, *api.reader.state()),
         respond_(std::move(respond)) {}
+
+  void describe(Interest& interest) const override { interest.subjects = {serviceSubject(service_)}; }
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();

@@ -7,6 +7,7 @@
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "api/common/subjects.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
 #include "base/text.hpp"
@@ -20,6 +21,11 @@ class GroupChangesPoll final : public LongPoll {
   GroupChangesPoll(const Cluster& api, std::string group, MapCursor since, bool waits,
                    StreamAuthorization permit)
       : api_(api), group_(std::move(group)), since_(since), waits_(waits), permit_(std::move(permit)) {}
+
+  // A node that is behind the cursor may find the group missing when it gets there, whatever the entry.
+  void describe(Interest& interest) const override {
+    if (!since_.isAheadOf(*api_.reader.state())) interest.subjects = {subjectOf(Topic::Group, group_)};
+  }
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();

@@ -9,6 +9,7 @@
 #include "api/common/stalled_node.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "api/common/subjects.hpp"
 #include "api/common/topology_view.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
@@ -120,13 +121,14 @@ class MapPoll final : public LongPoll {
         waits_(waits),
         permit_(std::move(permit)) {}
 
+  void describe(Interest& interest) const override { interest.subjects = {subjectOf(Topic::Group, group_)}; }
+
   std::optional<Response> look() override {
     const auto state = api_.reader.state();
     permit_.require(*state);
-    const bool changed = std::exchange(seen_, state->groupsChangedAt) != state->groupsChangedAt;
-    postponed_ = changed && isSlow(*state);
+    postponed_ = isSlow(*state);
     if (postponed_) return std::nullopt;
-    if (changed && !isKnown(*state)) return response(*state);
+    if (!isKnown(*state)) return response(*state);
     if (waits_) requireNotStalled(api_);
     return std::nullopt;
   }
@@ -165,7 +167,6 @@ class MapPoll final : public LongPoll {
   const std::string group_, known_;
   const bool waits_;
   const StreamAuthorization permit_;
-  std::optional<LogIndex> seen_;
   bool postponed_ = false;  // look() has left a large map to the render thread
 };
 

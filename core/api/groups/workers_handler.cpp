@@ -7,6 +7,7 @@
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "api/common/subjects.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
 #include "base/released_messages.hpp"
@@ -83,11 +84,14 @@ class GrantsPoll final : public LongPoll {
   GrantsPoll(const Cluster& api, ReportWorker run, LogIndex version, StreamAuthorization permit)
       : api_(api), run_(std::move(run)), version_(version), permit_(std::move(permit)) {}
 
+  void describe(Interest& interest) const override {
+    interest.subjects = {subjectOf(Topic::Worker, workerKey(run_.group, run_.worker))};
+  }
+
   std::optional<Response> look() override {
     const auto state = api_.reader.state();
     permit_.require(*state);
-    const bool changed = std::exchange(seen_, state->groupsChangedAt) != state->groupsChangedAt;
-    if (changed && workerIn(*state).version != version_) return response(*state);
+    if (workerIn(*state).version != version_) return response(*state);
     requireNotCutOff(api_);
     return std::nullopt;
   }
@@ -120,7 +124,6 @@ class GrantsPoll final : public LongPoll {
   const ReportWorker run_;
   const LogIndex version_;
   const StreamAuthorization permit_;
-  std::optional<LogIndex> seen_;
 };
 
 Response workerResponse(const std::string& id, std::string_view status, const Outcome& outcome) {

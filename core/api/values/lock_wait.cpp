@@ -9,6 +9,7 @@
 #include "api/common/session_permissions.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "api/common/subjects.hpp"
 #include "facade/leader_calls.hpp"
 #include "os/random.hpp"
 
@@ -57,6 +58,12 @@ class LockPoll final : public LongPoll {
   ~LockPoll() override {
     if (!isAbandonable_) return;
     facade::abandonLock(wait_->api, {wait_->lock.key, wait_->lock.session, wait_->waiter}, clusterDeadline());
+  }
+
+  // A node that is behind the request may find its session missing when it gets there, whatever the entry.
+  void describe(Interest& interest) const override {
+    if (wait_->api.reader.state()->appliedIndex >= queuedAt_)
+      interest.subjects = {subjectOf(Topic::Session, wait_->lock.session)};
   }
 
   std::optional<Response> look() override {

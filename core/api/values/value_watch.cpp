@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/common/subjects.hpp"
 #include "api/values/value_json.hpp"
 #include "base/api_states.hpp"
 
@@ -59,6 +60,7 @@ ValueWatch::ValueWatch(ValueHistory& history, EventLines& items, WatchedKeys key
 ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t bytes, const Take& take,
                                      std::uint64_t oldCopy) {
   const ClusterId history = historyIdOf(state, oldCopy);
+  advancedIn_ = state.facts->id;
   Turn turn{state, take, bytes};
   if (cursor_.cluster != history || !sendChanges(turn)) {
     cursor_ = {history, turn.newest(), false, {}};
@@ -68,6 +70,16 @@ ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t byte
   // newest changes.
   if (!cursor_.synced && cursor_.last == turn.newest()) sendCurrentValues(turn);
   return turn.room == 0 ? Stop::Midway : Stop::AtEnd;
+}
+
+// Until it is synced, a watch may be waiting for the history to reach the state, whatever keys have changed.
+void ValueWatch::describe(Interest& interest) const {
+  if (!cursor_.synced) return;
+  (keys_.isPrefix ? interest.prefixes : interest.subjects).push_back(subjectOf(Topic::Value, keys_.text));
+}
+
+void ValueWatch::skip(const QuietSpan& quiet) {
+  if (cursor_.synced) cursor_.last = EventSeq(quiet.pass({advancedIn_.value, cursor_.last.value}));
 }
 
 // Returns false if a change is no longer available.

@@ -12,6 +12,7 @@
 #include "cluster/codec/event_lines.hpp"
 #include "cluster/replication/value_history.hpp"
 #include "http/common/message.hpp"
+#include "http/server/interest.hpp"
 
 namespace clusterkit::http {
 
@@ -38,6 +39,10 @@ class ValueWatch {
   // `oldCopy` is Lineage::oldCopy; the watch begins again when that changes.
   Stop advance(const ClusterState& state, std::size_t bytes, const Take& take, std::uint64_t oldCopy = 0);
 
+  // These two do the work of their namesakes in Waiting.
+  void describe(Interest& interest) const;
+  void skip(const QuietSpan& quiet);
+
   // During a call of `take`, returns true if the watcher's keys after this item are a state that the cluster
   // has had: the item is `synced`, or the last change of a later command.
   bool isConsistent() const { return cursor_.synced && !insideCommand_; }
@@ -53,6 +58,7 @@ class ValueWatch {
   EventLines& items_;
   WatchedKeys keys_;
   WatchCursor cursor_;
+  ClusterId advancedIn_;  // This is the cluster of the last advance().
   bool insideCommand_ = false;
   std::shared_ptr<ValueHistory::Interest> interest_;
 };

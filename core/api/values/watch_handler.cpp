@@ -14,7 +14,6 @@
 #include "api/values/routes.hpp"
 #include "api/values/value_json.hpp"
 #include "api/values/value_watch.hpp"
-#include "base/text.hpp"
 #include "cluster/quota/watch_mark.hpp"
 #include "http/common/client_headers.hpp"
 #include "http/server/accept.hpp"
@@ -27,39 +26,25 @@ constexpr std::chrono::seconds kWatchWait{30};
 constexpr std::chrono::seconds kWatchMarkTimeout{1};
 constexpr std::size_t kWatchPageBytes = 1024 * 1024;
 
-// A client that waits for a lock. The end of a session frees a lock without a change of its key.
-struct AwaitedLock {
-  std::string key;
-  LogIndex seen;  // A node that is behind this index may not know yet that the lock is held.
-
-  bool isFree(const ClusterState& state) const {
-    return state.appliedIndex >= seen && state.findLock(LockSpace::Values, key) == nullptr;
-  }
-};
-
 class WatchPoll final : public LongPoll {
  public:
-  WatchPoll(const Cluster& api, ValueWatch watch, StreamAuthorization permit, bool withCursors,
-            std::optional<AwaitedLock> lock)
-      : api_(api),
-        watch_(std::move(watch)),
-        permit_(std::move(permit)),
-        withCursors_(withCursors),
-        lock_(std::move(lock)) {}
+  WatchPoll(const Cluster& api, ValueWatch watch, StreamAuthorization permit, bool withCursors)
+      : api_(api), watch_(std::move(watch)), permit_(std::move(permit)), withCursors_(withCursors) {}
+
+  void describe(Interest& interest) const override { watch_.describe(interest); }
+  void skip(const QuietSpan& quiet) override { watch_.skip(quiet); }
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();
     permit_.require(*state);
-    if (!lock_ || lock_->isFree(*state))
-      if (const std::string items = advance(*state); lock_ || !items.empty()) return respond(*state, items);
+    if (const std::string items = advance(*state); !items.empty()) return respond(*state, items);
     requireNotStalled(api_);
     return std::nullopt;
   }
 
   Response giveUp() override {
     requireNotStalled(api_);
-    const auto state = api_.reader.state();
-    return respond(*state, lock_ && permit_.holds(*state) ? advance(*state) : "");
+    return respond(*api_.reader.state(), "");
   }
 
  private:
@@ -85,7 +70,6 @@ class WatchPoll final : public LongPoll {
   ValueWatch watch_;
   const StreamAuthorization permit_;
   const bool withCursors_;
-  const std::optional<AwaitedLock> lock_;
 };
 
 // Each item has the cursor as its id, so a browser resumes by itself.
@@ -93,6 +77,9 @@ class WatchStream final : public StreamSource {
  public:
   WatchStream(const Cluster& api, ValueWatch watch, StreamAuthorization permit)
       : api_(api), watch_(std::move(watch)), permit_(std::move(permit)) {}
+
+  void describe(Interest& interest) const override { watch_.describe(interest); }
+  void skip(const QuietSpan& quiet) override { watch_.skip(quiet); }
 
   Next take(OutputQueue& out) override {
     const auto state = api_.reader.state();
@@ -137,16 +124,7 @@ struct WatchRequest {
   bool streams = false;
   bool withCursors = false;
   bool reportsOldCopy = false;
-  std::optional<AwaitedLock> lock = {};
 };
-
-std::optional<AwaitedLock> parseAwaitedLock(const Request& head, const WatchRequest& watch) {
-  if (head.headers.find(kUntilUnlockedHeader) == nullptr) return std::nullopt;
-  if (watch.keys.isPrefix || watch.streams)
-    refuseRequest(std::string(kUntilUnlockedHeader) + " applies only to a long poll of one key");
-  const std::string* seen = head.headers.find(kSeenIndexHeader);
-  return AwaitedLock{watch.keys.text, LogIndex(seen != nullptr ? parseDecimal(*seen).value_or(0) : 0)};
-}
 
 // Lets all watches that arrive together share one write of the watch mark. Any thread may use it.
 class WatchMarkRenewal : public std::enable_shared_from_this<WatchMarkRenewal> {
@@ -201,7 +179,6 @@ void WatchHandler::watch(Call& call) {
                        std::chrono::steady_clock::now() + waitIn(query, kWatchWait),
                        asksFor(call.request, kEventStream),
                        call.request.headers.find(kCursorsHeader) != nullptr};
-  request.lock = parseAwaitedLock(call.request, request);
   // A browser reconnects to its original URL, and sends its position in a header.
   const std::string* resumed = request.streams ? call.request.headers.find("Last-Event-ID") : nullptr;
   const std::string cursor = resumed != nullptr ? *resumed : query.text("cursor").value_or("");
@@ -247,9 +224,8 @@ void WatchHandler::beginAfterBarrier(Responder& responder, WatchRequest request)
 void WatchHandler::begin(Responder& responder, const WatchRequest& request) {
   ValueWatch watch(api_.reader.valueHistory(), items_, request.keys, request.cursor);
   if (!request.streams)
-    return responder.poll(request.deadline,
-                          std::make_unique<WatchPoll>(api_, std::move(watch), request.permit,
-                                                      request.withCursors, request.lock));
+    return responder.poll(request.deadline, std::make_unique<WatchPoll>(api_, std::move(watch),
+                                                                        request.permit, request.withCursors));
   Response head;
   head.contentType = kEventStream;
   head.body = Body("retry: 1000\n\n");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/prefix_walk.hpp"
 #include "cluster/codec/event_codec.hpp"
 #include "cluster/quota/watch_mark.hpp"
 
@@ -29,22 +30,10 @@ std::size_t bytesWeight(const ValueChange& change) {
 
 }  // namespace
 
-// Each step shortens `key` to what it shares with the nearest prefix below it, so it skips those that do not
-// match.
 template <class Use>
 void ValueHistory::forInterestsIn(std::string_view key, const Use& use) {
   if (const auto exact = keys_.find(key); exact != keys_.end()) use(*exact->second);
-  for (auto at = prefixes_.upper_bound(key); at != prefixes_.begin(); at = prefixes_.upper_bound(key)) {
-    const auto& [prefix, interest] = *--at;
-    auto shared = static_cast<std::size_t>(
-        std::mismatch(prefix.begin(), prefix.end(), key.begin(), key.end()).first - prefix.begin());
-    if (shared == prefix.size()) {
-      use(*interest);
-      if (shared == 0) return;
-      --shared;
-    }
-    key = key.substr(0, shared);
-  }
+  forEachPrefixOf(key, prefixes_, [&use](const auto& entry) { use(*entry.second); });
 }
 
 void ValueHistory::onState(const ClusterState& state,

@@ -13,7 +13,8 @@ constexpr std::chrono::seconds kTimeToAsk{1};  // for a client that will be turn
 
 Connection::Connection(std::uint64_t id, const Poco::Net::StreamSocket& socket,
                        ConnectionEnvironment& environment, MonotonicTime now)
-    : id_(id),
+    : waiterSlot(id),
+      id_(id),
       socket_(socket),
       source_(socket.peerAddress().host().toString()),
       destination_(socket.address().host().toString()),
@@ -173,6 +174,7 @@ void Connection::stopSoon(MonotonicTime now) {
   if (poll_) giveUpPoll(now);
   if (bodyWait_ != BodyWait::none && !finished()) refuseWaitingBody(now);
   if (stream_) {
+    skipQuietSpan();
     stream_->finish(output_);
     endRequest(now);
   }

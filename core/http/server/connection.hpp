@@ -13,6 +13,7 @@
 #include <string>
 
 #include "http/parser/request_parser.hpp"
+#include "http/server/compression.hpp"
 #include "http/server/connection_socket.hpp"
 #include "http/server/deadlines.hpp"
 #include "http/server/http_date.hpp"
@@ -44,6 +45,8 @@ struct ConnectionEnvironment {
   std::size_t bodyBytesLeft = std::numeric_limits<std::size_t>::max();
   std::size_t queuedBodies = 0;                  // that have arrived, and wait for the write window
   std::unique_ptr<ThreadWorkers> renderer = {};  // runs offloaded work; started on first use
+  std::shared_ptr<Compressor> compressor = std::make_shared<Compressor>();
+  std::shared_ptr<Waiters> waiters = std::make_shared<Waiters>();
 };
 
 class Connection {
@@ -61,9 +64,9 @@ class Connection {
   void flush(MonotonicTime now);
   void onWritable(MonotonicTime now);
   void onDelivery(Delivery delivery, MonotonicTime now);
-  void onSignal(MonotonicTime now);    // when waits()
-  void onDeadline(MonotonicTime now);  // call when deadline() has passed
-  void resume(MonotonicTime now);      // continues with what was left for fairness
+  void onSignal(const QuietSpan& quiet, MonotonicTime now);  // when waits()
+  void onDeadline(MonotonicTime now);                        // call when deadline() has passed
+  void resume(MonotonicTime now);                            // continues with what was left for fairness
   // When waitsToRead(): begins to read the body. Returns false if the body has to wait longer.
   bool tryReadBody(MonotonicTime now);
   // Beyond a cap: this is the answer to its only request, which it has a moment to send, unless that is urgent.
@@ -83,6 +86,7 @@ class Connection {
   bool shakesHands() const { return socket_.shakesHands() && !finished(); }
   bool wantsResume() const;  // complete requests may be waiting in our own buffer, or a stream has more
   bool waits() const { return poll_ != nullptr || stream_ != nullptr; }  // for a signal
+  Interest interest() const;                                             // when waits()
   bool idle() const { return listens() && !inRequest() && output_.empty(); }
   bool readingRequest() const { return listens() && inRequest() && !awaitsAdmission_; }
   MonotonicTime deadline() const;
@@ -96,7 +100,7 @@ class Connection {
   // The loop's own notes.
   int polledMode = 0;  // what it last told its poll set
   Deadlines::Entry deadlineEntry;
-  WaiterSlot waiterSlot;
+  Waiters::Slot waiterSlot;
   bool awaitsHandshake = false;  // its turn for the next part of it
   bool awaitsSending = false;    // its turn while it is held back
   bool awaitsReading = false;    // its turn to read a large body
@@ -140,6 +144,8 @@ class Connection {
   void endRequest(MonotonicTime now);
   bool beginWaiting();
   void endWaiting();
+  Waiting& waiting() const;
+  void skipQuietSpan();
   void beginPoll(PollBegin begin, MonotonicTime now);
   void lookAgain(MonotonicTime now);
   void giveUpPoll(MonotonicTime now);

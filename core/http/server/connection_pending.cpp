@@ -37,7 +37,18 @@ auto answerOf(const Request& request, ErrorWriter write, Ask ask) -> decltype(as
 
 }  // namespace
 
-void Connection::onSignal(MonotonicTime now) {
+Waiting& Connection::waiting() const { return poll_ ? static_cast<Waiting&>(*poll_) : *stream_; }
+
+Interest Connection::interest() const {
+  Interest interest;
+  waiting().describe(interest);
+  return interest;
+}
+
+void Connection::skipQuietSpan() { waiting().skip(environment_.waiters->quietSpan(waiterSlot)); }
+
+void Connection::onSignal(const QuietSpan& quiet, MonotonicTime now) {
+  waiting().skip(quiet);
   if (poll_) lookAgain(now);
   flush(now);
   feedStream(now);
@@ -49,7 +60,9 @@ void Connection::onSignal(MonotonicTime now) {
 void Connection::feedStream(MonotonicTime now) {
   if (!stream_) return;
   flush(now);
-  if (stream_ && output_.empty()) continueStream(now);
+  if (!stream_ || !output_.empty()) return;
+  skipQuietSpan();
+  continueStream(now);
 }
 
 // Returns false if this request may not wait, because it would occupy a reserved connection.
@@ -68,6 +81,7 @@ void Connection::endWaiting() {
 }
 
 void Connection::beginPoll(PollBegin begin, MonotonicTime now) {
+  environment_.waiters->remove(waiterSlot);  // It may still describe the previous poll of this connection.
   poll_ = std::move(begin.poll);
   offloaded_.reset();
   phaseDeadline_ = turnedAway_ ? std::min(begin.deadline, now + kMaxPollOverLimit) : begin.deadline;
@@ -92,6 +106,7 @@ void Connection::lookAgain(MonotonicTime now) {
 }
 
 void Connection::giveUpPoll(MonotonicTime now) {
+  skipQuietSpan();
   if (continuePoll(true, now)) return;
   answer(answerOf(request_, environment_.handler.errors(), [this] { return poll_->giveUp(); }), now);
 }
@@ -117,10 +132,12 @@ void Connection::offload(Continuation work, MonotonicTime now) {
   phaseDeadline_ = now + environment_.options.answerTimeout;
   offloaded_ = std::make_shared<const bool>();
   const ErrorWriter errors = environment_.handler.errors();
-  Task task = [wanted = std::weak_ptr(offloaded_), mailbox = environment_.mailbox, errors,
+  const std::shared_ptr<Compressor> compressor = takesGzip(request_) ? environment_.compressor : nullptr;
+  Task task = [wanted = std::weak_ptr(offloaded_), mailbox = environment_.mailbox, errors, compressor,
                request = RequestId{id_, serial_}, method = request_.method, work = std::move(work)] {
     if (wanted.expired()) return;
     Responder responder(mailbox, request, method, errors);
+    if (compressor) compressor->compressResponseOf(responder);
     runGuarded(work, responder);
   };
   std::string problem = "too many large responses are waiting to be written";
@@ -154,6 +171,7 @@ void Connection::beginStream(StreamBegin begin, MonotonicTime now) {
     return;
   }
   keepAlive_ = false;
+  environment_.waiters->remove(waiterSlot);
   if (begin.head.contentType == kEventStream && !beginWaiting())
     return answer(endedStream("too_many_connections"), now);
   writeHead(begin.head, Framing::untilClose);

@@ -84,10 +84,6 @@ void HttpLoop::takeLimits() {
   options_ = newLimits_;
 }
 
-std::function<void()> HttpLoop::signaller() const {
-  return [mailbox = environment_.mailbox] { mailbox->signal(); };
-}
-
 void HttpLoop::turn() {
   const Ready ready = awaitWork();
   takeLimits();
@@ -122,7 +118,7 @@ HttpLoop::Ready HttpLoop::awaitWork() {
 }
 
 Poco::Timespan HttpLoop::timeToWait(MonotonicTime now) const {
-  if (!waitingForTurn_.empty() || !handshakes_.empty() || !heldBack_.empty() || waiters_.due() ||
+  if (!waitingForTurn_.empty() || !handshakes_.empty() || !heldBack_.empty() || environment_.waiters->due() ||
       environment_.mailbox->hasLocal() || !postponed_.empty())
     return 0;
   const bool bodyIsNext = !unreadBodies_.empty() && environment_.queuedBodies == 0;
@@ -149,10 +145,10 @@ void HttpLoop::settle(Connection& connection) {
   }
   deadlines_.want(connection.id(), connection.deadlineEntry, connection.deadline());
   if (connection.waits())
-    waiters_.add(connection);
+    environment_.waiters->add(connection.waiterSlot, connection.interest());
   else
-    waiters_.remove(connection);
-  waitersChanged();
+    environment_.waiters->remove(connection.waiterSlot);
+  countWaiters();
   if (connection.wantsResume()) waitingForTurn_.push_back(connection.id());
   if (connection.heldBack() && !std::exchange(connection.awaitsSending, true))
     heldBack_.push_back(connection.id());
@@ -160,15 +156,10 @@ void HttpLoop::settle(Connection& connection) {
     unreadBodies_.push_back(connection.id());
 }
 
-// A node that nobody watches is not woken for each commit.
-void HttpLoop::waitersChanged() {
-  const std::size_t before = std::exchange(counted_, waiters_.size());
-  if (before == counted_) return;
-  environment_.stats.waiting.fetch_add(counted_ - before, std::memory_order_relaxed);
-  const bool any = counted_ > 0;
-  if (any == (before > 0)) return;
-  environment_.mailbox->listen(any);
-  if (any) waiters_.signal();
+void HttpLoop::countWaiters() {
+  const std::size_t before = std::exchange(countedWaiters_, environment_.waiters->size());
+  if (before != countedWaiters_)
+    environment_.stats.waiting.fetch_add(countedWaiters_ - before, std::memory_order_relaxed);
 }
 
 void HttpLoop::closeConnection(Connection& connection) {
@@ -176,9 +167,9 @@ void HttpLoop::closeConnection(Connection& connection) {
   byDescriptor_[static_cast<std::size_t>(connection.descriptor())] = nullptr;
   environment_.load.leave(connection.source());
   polled_.remove(connection.socket());
-  waiters_.remove(connection);
+  environment_.waiters->remove(connection.waiterSlot);
   deadlines_.drop(connection.id(), connection.deadlineEntry);
-  waitersChanged();
+  countWaiters();
   environment_.stats.open.fetch_sub(1, std::memory_order_relaxed);
   clients_.fetch_sub(1, std::memory_order_relaxed);
 }

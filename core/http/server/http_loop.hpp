@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "http/server/connection.hpp"
+#include "http/server/signaller.hpp"
 #include "http/server/spare_descriptor.hpp"
 
 namespace clusterkit::http {
@@ -35,8 +36,7 @@ class HttpLoop {
   void stop();  // [any]
   // [any] From the next turn on, for its present clients too; `listen` is not looked at.
   void limit(const ServerOptions& options);
-  // [any] Asks what waits again; also after this object is gone.
-  std::function<void()> signaller() const;
+  Signaller::Loop signalTarget() const { return {environment_.waiters, environment_.mailbox}; }  // [any]
 
  private:
   using Ready = Poco::Net::PollSet::SocketModeMap;
@@ -73,7 +73,7 @@ class HttpLoop {
   void deliverOne(Delivery delivery, MonotonicTime now);
   void deliverPostponed(MonotonicTime now);
   void settle(Connection& connection);
-  void waitersChanged();
+  void countWaiters();
   void closeConnection(Connection& connection);
   void keepDeadlines(MonotonicTime now);
   void askWaiters(MonotonicTime now);
@@ -97,8 +97,7 @@ class HttpLoop {
   std::mutex newcomersMutex_;
   std::vector<Poco::Net::StreamSocket> newcomers_;  // guarded by newcomersMutex_
   bool newcomersEnded_ = false;                     // guarded by newcomersMutex_
-  Waiters<Connection, &Connection::waiterSlot> waiters_;
-  std::size_t counted_ = 0;  // of them, as the mailbox and the counters were told
+  std::size_t countedWaiters_ = 0;                  // This loop's part of HttpStats::waiting.
   Deadlines deadlines_;
   std::deque<std::uint64_t> waitingForTurn_;
   std::deque<std::uint64_t>

@@ -204,14 +204,14 @@ void HttpLoop::keepDeadlines(MonotonicTime now) {
 }
 
 void HttpLoop::askWaiters(MonotonicTime now) {
-  if (environment_.mailbox->takeSignal()) waiters_.signal();
   MonotonicTime until;
   for (std::size_t asked = 0; asked < kPerTurn; ++asked) {
-    Connection* waiter = waiters_.next();
-    if (waiter == nullptr) return;
+    const std::optional<Waiters::Visit> visit = environment_.waiters->next();
+    if (!visit) return;
     if (asked == 0) until = TurnClock::now() + kSlice;
-    waiter->onSignal(now);
-    settle(*waiter);
+    Connection& waiter = *connections_.at(visit->id);
+    waiter.onSignal(visit->quiet, now);
+    settle(waiter);
     if (TurnClock::now() > until) return;
   }
 }

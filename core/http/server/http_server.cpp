@@ -94,12 +94,11 @@ void HttpServer::limit(const ServerOptions& options) {
   for (const auto& loop : loops_) loop->limit(options);
 }
 
-std::function<void()> HttpServer::signaller() const {
-  std::vector<std::function<void()>> signallers;
-  for (const auto& loop : loops_) signallers.push_back(loop->signaller());
-  return [signallers = std::move(signallers)] {
-    for (const auto& signal : signallers) signal();
-  };
+std::function<void()> HttpServer::signaller(std::shared_ptr<ChangeFeed> feed) const {
+  std::vector<Signaller::Loop> loops;
+  for (const auto& loop : loops_) loops.push_back(loop->signalTarget());
+  return
+      [signaller = std::make_shared<Signaller>(std::move(loops), std::move(feed))] { signaller->signal(); };
 }
 
 void HttpServer::stop() {

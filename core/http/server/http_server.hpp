@@ -17,6 +17,7 @@
 
 namespace clusterkit::http {
 
+class ChangeFeed;
 class HttpLoop;
 
 // The address cannot be listened on; the message names it and says why.
@@ -52,9 +53,10 @@ class HttpServer {
   // thread.
   void limit(const ServerOptions& options);
 
-  // Tells the server that something has happened which long polls and streams wait for; from any thread, even
-  // when the server is gone. Signals that come close together are one.
-  std::function<void()> signaller() const;
+  // Returns a function that tells the server that something has happened which long polls and streams wait for.
+  // It asks `feed` whom that concerns; without a feed it concerns all. Any thread may call it, even when the
+  // server is gone. It wakes no loop whose waiters are not concerned.
+  std::function<void()> signaller(std::shared_ptr<ChangeFeed> feed = nullptr) const;
 
   std::uint16_t port() const { return port_; }
   const HttpStats& stats() const { return stats_; }

@@ -17,19 +17,15 @@ void Mailbox::push(Delivery delivery) {
     remote_.push_back(std::move(delivery));
     if (woken_) return;
   }
+  wakeSoon();
+}
+
+void Mailbox::wakeSoon() {
   wakeAfterTurn(this, [self = shared_from_this()] {
     // Under the lock: the descriptor stays open until close() has taken the same lock.
     const std::lock_guard lock(self->mutex_);
     if (!self->closed_ && !std::exchange(self->woken_, true)) self->wake();
   });
-}
-
-// The read is a write too, so that it and listen() have an order: either the signal sees who waits, or who
-// waits sees what the signal is about.
-void Mailbox::signal() {
-  if (waiting_.fetch_add(0, std::memory_order_acq_rel) == 0) return;
-  const std::lock_guard lock(mutex_);
-  if (!closed_ && !std::exchange(signalled_, true)) wake();
 }
 
 void Mailbox::wake() {
@@ -42,15 +38,6 @@ std::vector<Delivery> Mailbox::takeRemote() {
   const std::lock_guard lock(mutex_);
   woken_ = false;
   return std::exchange(remote_, {});
-}
-
-bool Mailbox::takeSignal() {
-  const std::lock_guard lock(mutex_);
-  return std::exchange(signalled_, false);
-}
-
-void Mailbox::listen(bool someoneWaits) {
-  waiting_.exchange(someoneWaits ? 1 : 0, std::memory_order_acq_rel);
 }
 
 void Mailbox::close() {
@@ -89,7 +76,7 @@ void Responder::offload(Continuation work) { continueWith({std::move(work), true
 
 void Responder::continueWith(Resumption next) {
   next.work = [finish = std::move(finish_), work = std::move(next.work)](Responder& successor) {
-    successor.beforeAnswer(finish);
+    if (finish) successor.beforeAnswer(finish);
     work(successor);
   };
   if (auto mailbox = std::exchange(mailbox_, nullptr)) mailbox->push({id_, std::move(next)});

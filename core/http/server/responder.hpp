@@ -2,7 +2,6 @@
 // any thread; a request that waits costs a connection, not a thread.
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -56,7 +55,7 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
 
   // [any] Ignored after close().
   void push(Delivery delivery);
-  void signal();  // many before the loop's next turn are one; nothing at all while nobody waits
+  void wakeSoon();  // at the end of the caller's turn; many calls before the loop's next turn are one
   void wake();
 
   // [loop]
@@ -64,10 +63,6 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   std::vector<Delivery> takeLocal() { return std::exchange(local_, {}); }
   bool hasLocal() const { return !local_.empty(); }
   std::vector<Delivery> takeRemote();
-  bool takeSignal();
-  // Whether anybody waits for a signal. Who begins to must look once more at what a signal would have told
-  // of: one that came before this call has been left out.
-  void listen(bool someoneWaits);
   void close();
 
  private:
@@ -76,10 +71,8 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   std::vector<Delivery> local_;  // loop thread only
   std::mutex mutex_;
   std::vector<Delivery> remote_;  // guarded by mutex_
-  bool woken_ = false;            // guarded by mutex_; for what is in remote_
-  bool signalled_ = false;        // guarded by mutex_
+  bool woken_ = false;            // guarded by mutex_; since the last takeRemote()
   bool closed_ = false;           // guarded by mutex_
-  std::atomic<int> waiting_{0};   // 1 while somebody waits for a signal
 };
 
 class Responder {

@@ -145,8 +145,7 @@ Outcome FakeCluster::apply(CommandBody body, std::optional<Idempotency> idempote
   state_.publish(std::make_unique<const ClusterState>(builder_.state()));
   const auto events = builder_.takeEvents();
   valueHistory_.onState(builder_.state(), events);
-  if (!events.empty() && eventNotice_) eventNotice_();
-  if (changeNotice_) changeNotice_();
+  notifyListeners();
   return outcome;
 }
 
@@ -164,14 +163,13 @@ void FakeCluster::upgrade() {
   apply(RaiseLevel{kNewestLevel});
 }
 
-void FakeCluster::onEvents(std::function<void()> notice) {
+void FakeCluster::onChanges(const void* owner, std::function<void()> notice) {
   const std::lock_guard lock(applying_);
-  eventNotice_ = std::move(notice);
+  listeners_[owner] = std::move(notice);
 }
 
-void FakeCluster::onChanges(std::function<void()> notice) {
-  const std::lock_guard lock(applying_);
-  changeNotice_ = std::move(notice);
+void FakeCluster::notifyListeners() const {
+  for (const auto& [owner, notice] : listeners_) notice();
 }
 
 NodeView FakeCluster::node() const {
@@ -183,8 +181,7 @@ NodeView FakeCluster::node() const {
 void FakeCluster::stall(std::optional<Stall> stall) {
   const std::lock_guard lock(applying_);
   stall_.publish(std::make_unique<const std::optional<Stall>>(std::move(stall)));
-  if (eventNotice_) eventNotice_();
-  if (changeNotice_) changeNotice_();
+  notifyListeners();
 }
 
 void FakeCluster::fail(std::optional<Failure> failure) {

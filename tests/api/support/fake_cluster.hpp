@@ -7,6 +7,7 @@
 #include <condition_variable>
 #include <deque>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -81,8 +82,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
 
   EventLines& eventLines() override { return lines; }
   ValueHistory& valueHistory() override { return valueHistory_; }
-  void onEvents(std::function<void()> notice) override;
-  void onChanges(std::function<void()> notice) override;
+  void onChanges(const void* owner, std::function<void()> notice) override;
 
   void propose(CommandBody body, WriteOptions options, Callback<Outcome> done) override;
   void readBarrier(MonotonicTime deadline, Callback<LogIndex> done) override;
@@ -94,6 +94,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   // Runs `work` on the fake's thread, after what was given before; or here and now.
   void post(std::function<void()> work);
   void run();
+  void notifyListeners() const;
   template <class T>
   bool failed(const Callback<T>& done);
   // As the leader, on the fake's thread.
@@ -128,7 +129,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::vector<AbandonLockDuty> abandonedLocks_;
   int barriers_ = 0;
   std::vector<CommandBody> unapplied_;
-  std::function<void()> eventNotice_, changeNotice_;
+  std::map<const void*, std::function<void()>> listeners_;
   std::mutex applying_;
   StateBuilder builder_;
   ValueHistory valueHistory_;

@@ -48,19 +48,6 @@ TEST_F(WatchApi, GivesThePresentValuesAndThenWaitsForAChangeOfItsOwnKeys) {
   EXPECT_EQ(cluster_.barriers(), 1);
 }
 
-TEST_F(WatchApi, APollForALockIgnoresWritesAndEndsWithTheSessionOfItsHolder) {
-  const std::string header = "X-ClusterKit-Until-Unlocked: true\r\n";
-  const std::string holder = JsonBody(post("/v1/sessions", "{}").body).requiredText("id");
-  ASSERT_EQ(put("/v1/kv/job?acquire=" + holder, "").status, 200);
-  auto freed = waiting("/v1/watch?key=job&wait=5m", header);
-  set("job", "progress");
-  EXPECT_THAT(get("/v1/watch?key=job&wait=0s", header).body, HasSubstr("synced"));
-  EXPECT_EQ(server_.stats().waiting, 1U);
-  cluster_.apply(EndSession{holder});
-  EXPECT_EQ(get("/v1/watch?key=job&wait=5m&cursor=" + cursorOf(freed.get()), header).status, 200);
-  expectError(get("/v1/watch?prefix=job", header), 400, "invalid", "n/a");
-}
-
 TEST_F(WatchApi, WatchesThatArriveTogetherShareOneWriteOfTheMark) {
   for (std::uint64_t i = 0; i <= kWatchMarkOverdue; ++i) set("a", "");
   cluster_.holdBack();

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <deque>
 
+#include "http/server/interest.hpp"
 #include "http/support/raw_client.hpp"
 #include "http/support/test_server.hpp"
 #include "support/eventually.hpp"
@@ -132,7 +133,7 @@ TEST_F(ResumedRequests, ThatThrowAreAnswered500) {
 TEST_F(LongPolls, AreAnsweredWhenASignalBringsSomething) {
   RawClient client = polling(in(60s), get("/hello"));
   EXPECT_TRUE(server_.answers()) << "a waiting request must not hold up other clients";
-  // The first to wait looks once more, for a signal that came while nobody did.
+  // A new poll looks once more, for a signal that came before the loop had listed it.
   EXPECT_TRUE(eventually([this] { return script_.looks == 2; }));
   signal_();
   EXPECT_TRUE(eventually([this] { return script_.looks == 3; }));
@@ -226,6 +227,76 @@ TEST_F(LongPolls, MayResumeAtTheirDeadlineAndBeginAnotherPoll) {
   script_.ready = true;
   signal_();
   EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "something");
+}
+
+// Each signal is one event, which changes `subject`.
+struct ScriptedFeed final : ChangeFeed {
+  Changes next() override { return {false, {subject}, FeedPosition{1, ++event}}; }
+  void forget() override { ++forgotten; }
+
+  std::string subject = "other";
+  std::uint64_t event = 0;
+  int forgotten = 0;
+};
+
+// Waits for the subject "mine", and responds with the event that it has skipped to.
+class SubjectPoll final : public LongPoll {
+ public:
+  explicit SubjectPoll(Script& script) : script_(script) {}
+  void describe(Interest& interest) const override { interest.subjects = {"mine"}; }
+  void skip(const QuietSpan& quiet) override { cursor_ = quiet.pass({1, cursor_}); }
+  std::optional<Response> look() override {
+    const bool ready = script_.ready;
+    ++script_.looks;
+    return ready ? std::optional(giveUp()) : std::nullopt;
+  }
+  Response giveUp() override { return saying(std::to_string(cursor_)); }
+
+ private:
+  Script& script_;
+  std::uint64_t cursor_ = 1;
+};
+
+class PollsWithASubject : public Pending {
+ protected:
+  // Returns a poll that has slept through the events 2 to 101.
+  RawClient sleeping() {
+    const RawClient other = polling();
+    EXPECT_TRUE(eventually([this] { return script_.looks == 2; }));
+    announce_();
+    RawClient client(server_.port());
+    client.send(get("/keep"));
+    server_.handler().takeKept().poll(in(60s), std::make_unique<SubjectPoll>(own_));
+    EXPECT_TRUE(eventually([this] { return own_.looks == 2; }));
+    for (int i = 0; i < 100; ++i) announce_();
+    return client;
+  }
+  void TearDown() override { server_.server().stop(); }
+
+  Script own_;
+  const std::shared_ptr<ScriptedFeed> feed_ = std::make_shared<ScriptedFeed>();
+  const std::function<void()> announce_ = server_.server().signaller(feed_);
+};
+
+TEST_F(PollsWithASubject, AreVisitedOnlyWhenItChanges) {
+  RawClient client = sleeping();
+  own_.ready = true;
+  feed_->subject = "mine";
+  announce_();
+  EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "101");
+  EXPECT_EQ(own_.looks, 3);
+}
+
+TEST_F(PollsWithASubject, SkipWhatTheySleptThroughBeforeTheyGiveUp) {
+  RawClient client = sleeping();
+  client.endSending();
+  EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "101");
+}
+
+TEST_F(PollsWithASubject, CostTheFeedNothingWhileNobodyWaits) {
+  announce_();
+  EXPECT_EQ(feed_->event, 0U);
+  EXPECT_EQ(feed_->forgotten, 1);
 }
 
 using Streams = Pending;

@@ -2,7 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <deque>
+#include <random>
 
 #include "http/server/deadlines.hpp"
 #include "http/server/waiters.hpp"
@@ -14,84 +16,178 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::UnorderedElementsAre;
 
-struct Waiter {
-  int name = 0;
-  WaiterSlot slot;
-};
-
 class WaitersTest : public testing::Test {
  protected:
-  WaitersTest() {
-    for (int name = 0; name < 6; ++name) all_.push_back({name, {}});
-    for (Waiter& waiter : all_) list_.add(waiter);
+  // Adds a waiter that has had its second look. The ids count from 0.
+  Waiters::Slot& add(Interest interest) {
+    waiters_.add(slots_.emplace_back(slots_.size()), std::move(interest));
+    EXPECT_THAT(visit(), ElementsAre(slots_.size() - 1)) << "a change may have come since its first look";
+    return slots_.back();
   }
-  std::vector<int> visit(std::size_t most = 100) {
-    std::vector<int> names;
-    while (names.size() < most) {
-      Waiter* next = list_.next();
-      if (next == nullptr) break;
-      names.push_back(next->name);
-    }
-    return names;
+  std::vector<std::uint64_t> visit(std::size_t limit = 100) {
+    std::vector<std::uint64_t> ids;
+    while (ids.size() < limit && waiters_.due()) ids.push_back(waiters_.next().value().id);
+    return ids;
+  }
+  bool change(std::vector<std::string> subjects) {
+    return waiters_.wake({false, std::move(subjects), FeedPosition{7, ++event_}});
   }
 
-  std::deque<Waiter> all_;
-  Waiters<Waiter, &Waiter::slot> list_;
+  std::deque<Waiters::Slot> slots_;
+  Waiters waiters_;
+  std::uint64_t event_ = 0;
 };
 
-TEST_F(WaitersTest, NobodyIsVisitedWithoutASignal) {
-  EXPECT_FALSE(list_.due());
-  EXPECT_THAT(visit(), IsEmpty());
+TEST_F(WaitersTest, AChangeWakesOnlyItsSubjectAndThePrefixesOfIt) {
+  for (const char* subject : {"app/a", "app/", "app/ab"}) add({.subjects = {subject}});
+  for (const char* prefix : {"a", "app/", "app/a", "app/ab", "app/0", "b"}) add({.prefixes = {prefix}});
+  EXPECT_FALSE(change({"other"}));
+  EXPECT_FALSE(waiters_.due());
+  EXPECT_TRUE(change({"app/a"}));
+  EXPECT_THAT(visit(), UnorderedElementsAre(0, 3, 4, 5));
 }
 
-TEST_F(WaitersTest, EachIsVisitedOnceAfterASignal) {
-  list_.signal();
-  EXPECT_TRUE(list_.due());
-  EXPECT_THAT(visit(), UnorderedElementsAre(0, 1, 2, 3, 4, 5));
-  EXPECT_FALSE(list_.due());
+TEST_F(WaitersTest, AWaiterWithoutASubjectIsWokenByEverySignal) {
+  add({});
+  add({.subjects = {"a"}});
+  change({});
+  EXPECT_THAT(visit(), ElementsAre(0));
+  waiters_.wake(Changes());
+  EXPECT_THAT(visit(), UnorderedElementsAre(0, 1));
 }
 
-TEST_F(WaitersTest, ASignalDuringARoundIsAnotherRoundBehindIt) {
-  list_.signal();
-  std::vector<int> first = visit(2);
-  list_.signal();
-  list_.signal();
-  const std::vector<int> rest = visit(4);
-  first.insert(first.end(), rest.begin(), rest.end());
-  EXPECT_THAT(first, UnorderedElementsAre(0, 1, 2, 3, 4, 5))
-      << "nobody is visited twice before all were once";
-  EXPECT_TRUE(list_.due());
-  EXPECT_THAT(visit(), UnorderedElementsAre(0, 1, 2, 3, 4, 5));
-  EXPECT_FALSE(list_.due());
+TEST_F(WaitersTest, NobodyIsVisitedTwiceBeforeAllDueWaitersWereVisitedOnce) {
+  for (int i = 0; i < 3; ++i) add({.subjects = {"a", "b"}});
+  change({"a", "b"});
+  const std::uint64_t first = visit(1).at(0);
+  change({"a"});
+  change({"b"});
+  const std::vector<std::uint64_t> rest = visit();
+  EXPECT_THAT(rest, UnorderedElementsAre(0, 1, 2));
+  EXPECT_EQ(rest.back(), first);
 }
 
-TEST_F(WaitersTest, WhoLeavesDuringARoundHidesNobody) {
-  for (std::size_t leaving = 0; leaving < 6; ++leaving) {
-    for (std::size_t visited = 0; visited <= 6; ++visited) {
-      list_.signal();
-      std::vector<int> names = visit(visited);
-      list_.remove(all_[leaving]);
-      list_.remove(all_[leaving]);  // once more changes nothing
-      for (const int name : visit()) names.push_back(name);
-      list_.add(all_[leaving]);
-      std::erase(names, static_cast<int>(leaving));
-      std::vector<int> others;
-      for (int name = 0; name < 6; ++name)
-        if (name != static_cast<int>(leaving)) others.push_back(name);
-      EXPECT_THAT(names, testing::UnorderedElementsAreArray(others)) << leaving << " left after " << visited;
+TEST_F(WaitersTest, AQuietSpanEndsBeforeTheChangeThatWakesItsWaiter) {
+  change({});
+  const Waiters::Slot& slot = add({.subjects = {"a"}});
+  change({"b"});
+  EXPECT_EQ(waiters_.quietSpan(slot).pass({7, 1}), 2U);
+  change({"b"});
+  change({"a"});
+  change({"b"});
+  const QuietSpan quiet = waiters_.next().value().quiet;
+  EXPECT_EQ(quiet.pass({7, 1}), 3U);
+  EXPECT_EQ(quiet.pass({7, 9}), 9U) << "a cursor never goes back";
+  EXPECT_EQ(quiet.pass({7, 0}), 0U) << "this cursor has events to read before the span";
+  EXPECT_EQ(quiet.pass({8, 1}), 1U) << "this cursor belongs to another history";
+}
+
+// Interleaves the steps of a publishing thread and of a loop at random. The model is a log of changes in which
+// each waiter reads everything, as if all were visited after every signal.
+class RandomWaiters {
+ public:
+  explicit RandomWaiters(std::uint64_t seed) : random_(seed) {
+    for (std::uint64_t id = 0; id < 8; ++id) all_.emplace_back(id);
+  }
+
+  void step() {
+    Waiter& waiter = all_[below(all_.size())];
+    switch (below(8)) {
+      case 0: return log_.push_back(word());
+      case 1: return signal();
+      case 2: return begin(waiter);
+      case 3: return list(waiter);
+      case 4: return lookUnasked(waiter);
+      default: static_cast<void>(visit());
     }
   }
-}
 
-TEST_F(WaitersTest, WhoComesDuringARoundHasLookedAlready) {
-  list_.remove(all_[5]);
-  list_.signal();
-  std::vector<int> names = visit(2);
-  list_.add(all_[5]);
-  for (const int name : visit()) names.push_back(name);
-  EXPECT_THAT(names, UnorderedElementsAre(0, 1, 2, 3, 4));
-  list_.signal();
-  EXPECT_THAT(visit(), UnorderedElementsAre(0, 1, 2, 3, 4, 5));
+  void expectNothingMissed() {
+    signal();
+    while (visit()) {
+    }
+    for (const Waiter& waiter : all_) {
+      if (waiter.listed) expectNoChange(waiter, log_.size());
+    }
+  }
+
+ private:
+  struct Waiter {
+    explicit Waiter(std::uint64_t id) : slot(id) {}
+    Waiters::Slot slot;
+    Interest interest;
+    std::uint64_t cursor = 0;  // It has read this many changes.
+    bool listed = false;
+  };
+
+  std::size_t below(std::size_t limit) { return random_() % limit; }
+  std::string word() {
+    std::string text;
+    for (std::size_t length = 1 + below(3); length > 0; --length) text += static_cast<char>('a' + below(3));
+    return text;
+  }
+
+  void signal() {
+    Changes changes{below(20) == 0, {}, FeedPosition{1, log_.size()}};
+    if (!changes.concernsAll) changes.subjects.assign(log_.begin() + std::ptrdiff_t(announced_), log_.end());
+    announced_ = log_.size();
+    waiters_.wake(changes);
+  }
+
+  // Changes may come between this first look and list().
+  void begin(Waiter& waiter) {
+    if (below(4) > 0) return;
+    waiters_.remove(waiter.slot);
+    waiter.listed = false;
+    waiter.interest = {};
+    for (std::size_t count = below(4); count > 0; --count)
+      (below(2) == 0 ? waiter.interest.subjects : waiter.interest.prefixes).push_back(word());
+    waiter.cursor = log_.size();
+  }
+
+  void list(Waiter& waiter) {
+    waiters_.add(waiter.slot, waiter.interest);
+    waiter.listed = true;
+  }
+
+  void lookUnasked(Waiter& waiter) { look(waiter, waiters_.quietSpan(waiter.slot)); }
+
+  bool visit() {
+    const std::optional<Waiters::Visit> next = waiters_.next();
+    if (next) look(all_[next->id], next->quiet);
+    return next.has_value();
+  }
+
+  void look(Waiter& waiter, const QuietSpan& quiet) {
+    expectNoChange(waiter, quiet.pass({1, waiter.cursor}));
+    waiter.cursor = log_.size();
+  }
+
+  void expectNoChange(const Waiter& waiter, std::uint64_t end) const {
+    for (std::uint64_t at = waiter.cursor; at < end; ++at) {
+      const auto covers = [&](const std::string& prefix) { return log_[at].starts_with(prefix); };
+      EXPECT_FALSE(waiter.interest == Interest() || std::ranges::any_of(waiter.interest.prefixes, covers) ||
+                   std::ranges::contains(waiter.interest.subjects, log_[at]))
+          << "a waiter has missed change " << at << ", " << log_[at];
+    }
+  }
+
+  std::mt19937_64 random_;
+  std::deque<Waiter> all_;
+  Waiters waiters_;
+  std::vector<std::string> log_;
+  std::size_t announced_ = 0;
+};
+
+TEST(WaitersProperty, NoInterleavingLosesAWakeUpOrSkipsAChange) {
+  for (std::uint64_t seed = 1; seed <= 100 && !HasFailure(); ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    RandomWaiters world(seed);
+    for (int step = 1; step <= 1000; ++step) {
+      world.step();
+      if (step % 25 == 0) world.expectNothingMissed();
+    }
+  }
 }
 
 TEST(DeadlinesTest, TheEarliestComesFirstAndALaterWishWaitsForTheEntryThereIs) {
