@@ -10,6 +10,7 @@ info:
 
     * Paths without `/v1` are those of the original ClusterKit library, and keep their meaning.
     * HEAD is possible wherever GET is.
+    * With `Accept-Encoding: gzip`, a large JSON response to GET is compressed, and its `ETag` is weak.
     * Every request may have the headers `X-ClusterKit-Cluster`, `X-ClusterKit-Seen-Index`, `X-ClusterKit-Members` and `X-ClusterKit-Path`.
     * An unknown query parameter is refused, and so is one that is given twice. Exception: `key` of `/v1/lookup` may be repeated.
     * A JSON body may be nested 64 levels deep. Routes with large bodies also limit the number of JSON values; see `docs/reference/limits.md`.
@@ -1906,6 +1907,10 @@ paths:
         - {name: passing, in: query, description: Only instances whose checks all pass, schema: {type: boolean, default: false}}
         - {name: tag, in: query, description: Only instances with this tag; may be repeated, schema: {type: string}}
         - {name: node, in: query, description: Only instances of this node, schema: {$ref: '#/components/schemas/NodeId'}}
+        - name: changes
+          in: query
+          description: Returns only what has changed after `since`, and 204 if nothing has
+          schema: {type: boolean, default: false}
         - *mapSince
         - *mapWait
       responses:
@@ -1921,12 +1926,32 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [service, changed_at, instances]
+                required: [service, instances]
                 properties:
                   service: {type: string}
-                  changed_at: {$ref: '#/components/schemas/LogIndex', description: Nothing in this response has changed since}
+                  changed_at:
+                    $ref: '#/components/schemas/LogIndex'
+                    description: Nothing in this response has changed since. Always present without `changes`
                   cursor: {type: string, description: The next request's `since`}
+                  full: {type: boolean, description: 'With `changes`: `instances` is the whole list, and not only the new and changed ones'}
                   instances: {type: array, items: {$ref: '#/components/schemas/ServiceInstance'}}
+                  removed:
+                    description: 'With `changes`: the instances that are gone, or no longer match the filter'
+                    type: array
+                    items:
+                      type: object
+                      required: [node, id]
+                      properties:
+                        node: {$ref: '#/components/schemas/NodeId'}
+                        id: {type: string}
+        '204':
+          description: 'With `changes`: nothing has changed within `wait`. The cursor stays valid.'
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/services/{name}/{id}:

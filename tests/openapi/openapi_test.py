@@ -178,7 +178,11 @@ class RealNodes(unittest.TestCase):
         self.ask("PUT /v1/services/{name}/{id}", path={"id": "short-lived"},
                  body={"address": "pod", "cluster_wide": True})
         self.ask("PUT /v1/services/{name}/{id}", 409, path={"id": "other"}, body={"checks": checks[1:]})
+        watch = {"changes": "true"}
+        watch["since"] = self.ask("GET /v1/services/{name}", query=watch).json()["cursor"]
+        self.ask("GET /v1/services/{name}", 204, query=watch)
         self.ask("DELETE /v1/services/{name}/{id}", path={"id": "short-lived"})
+        self.assertEqual(len(self.ask("GET /v1/services/{name}", query=watch).json()["removed"]), 1)
 
     def hold_locks(self):
         body = {"ttl": "1h", "lock_delay": "1h"}
