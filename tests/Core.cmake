@@ -41,7 +41,7 @@ set_source_files_properties(controller/running/leader_duties_test.cpp controller
 clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation hooks_webhook_parts simulated_loop)
 clusterkit_test(dns_test LABEL unit FOLDERS discovery dns LINK clusterkit_dns)
 clusterkit_test(client_test LABEL unit FOLDERS clients/cpp/client clients/cpp/client/groups
-  LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
+  LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support Poco::Foundation)
 
 clusterkit_test_library(simulated_stores SOURCES clients/cpp/sharding/simulated_store.cpp clients/cpp/sharding/store_clients.cpp
   LINK clusterkit_sharding linearizability simulated_loop)
