@@ -9,6 +9,7 @@ import time
 import unittest
 from collections.abc import Callable
 from typing import Any
+from unittest import mock
 
 import clusterkit
 from fake_node import Answers, FakeNode
@@ -39,6 +40,13 @@ class Story(unittest.TestCase):
         while not is_so():
             self.assertLess(time.monotonic(), deadline, "it has not come true")
             time.sleep(0.005)
+
+    def allow_suspends(self) -> None:
+        """From now on, adding seconds to `skipped` acts like a suspend."""
+        self.skipped = 0.0
+        clock = mock.Mock(clock_gettime=lambda which: time.clock_gettime(which) + self.skipped)
+        self.enterContext(mock.patch("clusterkit.clock.time", clock))
+        self.enterContext(mock.patch("clusterkit.clock.MAX_SLEEP", 0.01))
 
     def refused(self, call: Callable[[], object]) -> clusterkit.ClusterKitError:
         with self.assertRaises(clusterkit.ClusterKitError) as raised:

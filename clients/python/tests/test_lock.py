@@ -2,7 +2,6 @@ import json
 import unittest
 from unittest import mock
 
-from clusterkit.clock import lease_clock
 from fake_node import Asked, Reply, refusal
 from story import Gate, Story
 
@@ -16,10 +15,6 @@ class Cluster:
         self.free, self.renewed, self.gone = Gate(), Gate(), False
 
     def __call__(self, asked: Asked) -> Reply:
-        if asked.path == "/v1/watch":
-            if "cursor" in asked.query:
-                self.free.open()
-            return Reply({"changes": [], "cursor": "7"})
         if "acquire" in asked.query and not self.free.is_open:
             return refusal(409, "locked")
         if asked.path.endswith("/renew"):
@@ -38,7 +33,8 @@ class LockTest(Story):
         self.assertFalse(lock.held)
         created, acquired, released, ended = node.asked
         self.assertEqual(json.loads(created.body), {"name": "me", "ttl": "15000ms", "lock_delay": "15000ms"})
-        self.assertEqual((acquired.path, acquired.query), ("/v1/kv/a%2Fjob", {"acquire": "s1"}))
+        self.assertEqual((acquired.path, acquired.query["acquire"]), ("/v1/kv/a%2Fjob", "s1"))
+        self.assertEqual(set(acquired.query), {"acquire", "wait"})
         self.assertEqual(released.query, {"release": "s1"})
         self.assertEqual((ended.method, ended.path), ("DELETE", "/v1/sessions/s1"))
 
@@ -57,14 +53,6 @@ class LockTest(Story):
     def test_names_a_ttl_that_is_no_number(self) -> None:
         with self.assertRaisesRegex(TypeError, "ttl '15s': expected a number of seconds"):
             self.client(self.node(Cluster()).address).lock("job", ttl="15s")
-
-    def test_waits_with_a_watch_of_its_key(self) -> None:
-        node = self.node(Cluster())
-        lock = self.client(node.address).lock("job")
-        self.assertTrue(lock.acquire(timeout=10))
-        self.assertEqual([asked.path for asked in node.asked].count("/v1/kv/job"), 3)
-        self.assertEqual(node.asked[2].headers["X-ClusterKit-Until-Unlocked"], "true")
-        lock.release()
 
     def test_is_given_up_when_others_keep_it(self) -> None:
         self.assertFalse(self.client(self.node(Cluster()).address).lock("job").acquire(timeout=0))
@@ -87,11 +75,12 @@ class LockTest(Story):
     def test_is_lost_after_a_suspend_that_is_longer_than_its_ttl(self) -> None:
         cluster, lost = Cluster(), Gate()
         cluster.free.open()
+        self.allow_suspends()
         lock = self.client(self.node(cluster).address).lock("job", ttl=3600, on_lost=lost.open)
         self.assertTrue(lock.acquire())
-        with mock.patch("clusterkit.session.lease_clock", lambda: lease_clock() + 3600):
-            self.assertFalse(lock.held)
-            lost.wait()
+        self.skipped += 3600
+        self.assertFalse(lock.held)
+        lost.wait()
 
     def test_stays_held_while_it_is_renewed(self) -> None:
         cluster = Cluster()

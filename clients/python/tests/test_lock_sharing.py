@@ -13,7 +13,6 @@ from typing import Any
 from unittest import mock
 
 import clusterkit
-from clusterkit.clock import lease_clock
 from fake_locks import Locks
 from story import TIMEOUT, Gate, Story
 
@@ -24,9 +23,7 @@ class LockStory(Story):
         self.fake = self.node(self.locks)
         self.other = self.enterContext(ThreadPoolExecutor(1))
         self.cluster = self.client(self.fake.address)
-        self.enterContext(mock.patch("clusterkit.session.MAX_SLEEP", 0.01))
-        self.skipped = 0
-        self.enterContext(mock.patch("clusterkit.session.lease_clock", lambda: lease_clock() + self.skipped))
+        self.allow_suspends()
 
     def on_other_thread(self, call: Callable[..., Any], *arguments: object) -> Any:
         return self.other.submit(call, *arguments).result(TIMEOUT)
@@ -88,7 +85,7 @@ class SharedLockTest(LockStory):
         rival.acquire()
         with ThreadPoolExecutor(1) as third:
             first = third.submit(self.lock.acquire, TIMEOUT)
-            self.eventually(lambda: "/v1/watch" in self.fake.paths())
+            self.eventually(lambda: self.locks.queue)
             self.assertFalse(self.lock.acquire(0))
             second = self.start_waiting(self.lock.acquire, TIMEOUT)
             rival.release()
@@ -190,7 +187,7 @@ class SharedLockTest(LockStory):
         rival = self.cluster.lock("job")
         rival.acquire()
         self.other.submit(self.lock.acquire)
-        self.eventually(lambda: "/v1/watch" in self.fake.paths())
+        self.eventually(lambda: self.locks.queue)
         with warnings.catch_warnings(action="ignore", category=DeprecationWarning):
             child = os.fork()
         if child == 0:

@@ -277,6 +277,7 @@ class Client(ClientBase[Worker]):
 
         It raises no ClusterKitError. Calls that are in progress in other threads fail, and so do later calls.
         Release locks and resign first: the client no longer renews or releases them, so they expire.
+        A call that still waits for a lock gives up first, which leaves nothing held.
         """
         with ExitStack() as closing:  # It runs the steps in reverse, and all of them even after Ctrl-C.
             closing.callback(self._close_calls_and_workers)

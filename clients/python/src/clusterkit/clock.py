@@ -12,3 +12,8 @@ _CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 def lease_clock() -> float:
     """Seconds. It goes on during a suspend, where the system has such a clock."""
     return time.clock_gettime(_CLOCK)
+
+
+def next_check(due: float, now: float) -> float:
+    """Returns when a timer reads the clock again. All timers choose the same moments, and wake together."""
+    return min(due, (now // MAX_SLEEP + 1) * MAX_SLEEP)

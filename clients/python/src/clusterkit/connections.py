@@ -17,7 +17,7 @@ from clusterkit.access import Access
 from clusterkit.addresses import Address
 from clusterkit.forks import PerProcess, close_inherited, disown_at_fork
 from clusterkit.helper_threads import Places, Resolver
-from clusterkit.messages import Answer, NoAnswer, Request, authorization
+from clusterkit.messages import Answer, NoAnswer, Request, authorization, decoded
 from clusterkit.timed_socket import TimedSocket
 
 CONNECT_TIMEOUT = 2.0  # Seconds. It applies to the name lookup, to each IP address, and to the TLS handshake.
@@ -161,10 +161,14 @@ def _exchange(
     client.sock = connection
     client.default_port = 443 if isinstance(connection.raw, ssl.SSLSocket) else 80  # `Host` omits this port.
     try:
-        client.request(request.method, address.path + request.target, request.body, headers)
+        client.putrequest(request.method, address.path + request.target, skip_accept_encoding=True)
+        for name, value in (request.length_header() | headers).items():
+            client.putheader(name, value)
+        client.endheaders(request.body)
     except (BrokenPipeError, ConnectionResetError, ssl.SSLError):
         is_sent = False  # A node may respond before it has read a body that is too large.
     with client.getresponse() as response:
         connection.deadline += body_timeout
         received = {name.lower(): value for name, value in response.getheaders()}
-        return Answer(response.status, received, response.read()), is_sent and not response.will_close
+        body = decoded(response.read(), received)
+        return Answer(response.status, received, body), is_sent and not response.will_close

@@ -9,6 +9,7 @@ from urllib.parse import urlencode
 from clusterkit.blocks import preserving
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError, Outcome
+from clusterkit.identity import ANY
 from clusterkit.lock import LockBase, new_terms
 from clusterkit.nodes import Nodes
 from clusterkit.observer import Leader, Observer, ObserverPlans, read_leader, read_locked_key
@@ -43,18 +44,28 @@ class LeaderTerm(Term):
         """Skips the lock delay, because a leader resigns only when its work has stopped."""
         return release.briefly()
 
-    def _free(self, session: Session, timeout: float) -> Plan[object]:
-        # The key is read first, because an acquisition may have succeeded unnoticed, and because a cluster
-        # that was bootstrapped again may have given the same fencing token to another leader.
-        deadline = deadline_after(timeout)
+    def _find_token(self, session: Session, timeout: float) -> Plan[int]:
+        """Returns the fencing token that the session may hold, or 0 if it holds none."""
+        if session.may_wait:
+            return (yield from self._end_wait(session, timeout))
+        if session.lock_index and self._nodes.identity.id not in (None, ANY):
+            return session.lock_index
+        # An acquisition may have succeeded unnoticed. And if the requests name no cluster, they may reach one
+        # that was bootstrapped again, and has given the same fencing token to another leader.
         try:
             response = yield from read_locked_key(self._options, timeout)
         except ClusterKitError as error:
             error.outcome = Outcome.NOT_APPLIED
             raise
         if response is None or response.headers.get("x-clusterkit-lock-session") != session.id:
+            return 0
+        return response.number("x-clusterkit-lock-index")
+
+    def _free(self, session: Session, timeout: float) -> Plan[object]:
+        deadline = deadline_after(timeout)
+        if not (token := (yield from self._find_token(session, timeout))):
             return None
-        fence = {"lock": self._options.key, "lock_index": response.number("x-clusterkit-lock-index")}
+        fence = {"lock": self._options.key, "lock_index": token}
         target, left = f"{self._options.target}?{urlencode(fence)}", self._timeout_until(deadline)
         try:
             yield from self._nodes.change("DELETE", target, timeout=left, max_pause=SHORT_PAUSE)
@@ -88,7 +99,7 @@ class Election(ElectionBase):
     The leader holds the key's lock, and the key has the leader's value. After `ttl` seconds without a
     renewal, the key is deleted, and another candidate can lead one `ttl` later. If the renewals fail,
     `on_lost` is called on another thread while a third of `ttl` is left. A paused leader may not notice a
-    loss, so pass the election as the `fence` of your writes. Candidates have no order.
+    loss, so pass the election as the `fence` of your writes. Candidates lead in order of arrival.
 
     The object is one candidate: any thread may campaign, use its fence or resign. So threads that compete
     through campaign() need an Election each. The `leading` blocks of different threads exclude each other: a
@@ -116,7 +127,7 @@ class Election(ElectionBase):
         deadline, term = deadline_after(timeout), LeaderTerm(self._options, value, self._on_lost)
         with self._turns.acquisition(deadline) as is_admitted:
             self._require_over()
-            return is_admitted and self._calls.run(self._terms.begin(term, deadline))
+            return is_admitted and self._calls.contend(self._terms.begin(term, deadline))
 
     def resign(self) -> None:
         """Gives up the leadership and deletes the key, so that another candidate can lead at once.

@@ -13,12 +13,11 @@ from typing import Generic, TypeVar
 from clusterkit.calls import Calls
 from clusterkit.errors import Closed, ClusterKitError, Unreachable
 from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
-from clusterkit.nodes import Nodes
+from clusterkit.nodes import GRACE, Nodes
 from clusterkit.plans import Pause, Plan
 from clusterkit.retrying import MAX_PAUSE, Refused, pause_before
 
 MAX_POLL_WAIT = 10.0  # A poll waits for at most this many seconds.
-GRACE = 3.0  # The response may take this many seconds longer.
 
 T = TypeVar("T")
 

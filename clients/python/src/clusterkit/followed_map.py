@@ -15,7 +15,7 @@ from clusterkit.forks import PerProcess
 from clusterkit.map_age import MapAge
 from clusterkit.messages import Answer, NoAnswer, Request, duration_text
 from clusterkit.nodes import Nodes
-from clusterkit.plans import Pause, Plan, Signal, Start
+from clusterkit.plans import Pause, Plan, Signal
 from clusterkit.primary_lease import MIN_WAIT, PrimaryLease
 from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE, Refused, pause_before
 
@@ -156,13 +156,8 @@ class FollowedMap:
         return _take_and_confirm(read_map(self._nodes, since, at_least, timeout), since, self._take, self.age)
 
     def keep_up(self) -> Plan[None]:
-        is_followed = True
-        try:
-            if self.age.on_stale is not None:
-                yield Start(self.age.notify(lambda: is_followed), "clusterkit-stale")
-            yield from keep_up(self._nodes, lambda: self._position, self._take, self.age, self.lease)
-        finally:
-            is_followed = False
+        polls = keep_up(self._nodes, lambda: self._position, self._take, self.age, self.lease)
+        return self.age.report_during(polls)
 
     def _is_local(self, node: Node) -> bool:
         """Every node counts as local until the one at the first address has responded."""

@@ -70,7 +70,7 @@ class Lock(LockPlans):
 
     The lock expires after `ttl` seconds without a renewal, and others can acquire it one `ttl` later. If the
     renewals fail, `on_lost` is called on another thread while a third of `ttl` is left. A paused program may
-    not notice a loss, so fence your writes. Waiters have no order.
+    not notice a loss, so fence your writes. Waiters get the lock in order of arrival.
 
     The lock belongs to this object, not to a thread: any thread may acquire it, use its fence or release it.
     So threads that compete through acquire() need a Lock each.
@@ -104,7 +104,8 @@ class Lock(LockPlans):
         with self._turns.acquisition(deadline) as is_admitted:
             if terms.latest is not former and terms.latest.held:  # Another thread has acquired it meanwhile.
                 return True
-            return is_admitted and self._calls.run(terms.begin(Term(terms.options, self._on_lost), deadline))
+            term = Term(terms.options, self._on_lost)
+            return is_admitted and self._calls.contend(terms.begin(term, deadline))
 
     def release(self) -> None:
         """Releases the lock, so that others can acquire it at once.

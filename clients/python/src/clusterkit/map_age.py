@@ -10,9 +10,7 @@ from functools import partial
 from clusterkit.clock import lease_clock
 from clusterkit.errors import Closed, Forked
 from clusterkit.messages import Answer
-from clusterkit.plans import Call, Plan, Sleep
-
-_MAX_SLEEP = 0.1  # Seconds. The clock of a sleep stops while the machine is suspended.
+from clusterkit.plans import Call, Plan, Signal, Sleep, Start, Until
 
 _log = logging.getLogger("clusterkit")
 
@@ -44,6 +42,7 @@ class MapAge:
         self.allows_stale_primary = allows_stale_primary  # Only the limit applies, and no primary lease.
         self._stale_at = -math.inf if limit else math.inf
         self._reported_stale = False  # The child of a fork continues from what its parent has reported.
+        self._changed = Signal()
         self.node_lags = False  # The last response was so old that another node should be tried.
 
     @property
@@ -59,6 +58,7 @@ class MapAge:
         age = reported_age(answer)
         if age < self._limit:
             self._stale_at = max(self._stale_at, sent_at - age + self._limit)
+            self._changed.notify()
         self.node_lags = age > self._limit / 2
 
     def wait(self, usual: float) -> float:
@@ -73,17 +73,31 @@ class MapAge:
         """
         return usual if self.is_stale else min(usual, self._limit / 4)
 
-    def notify(self, is_followed: Callable[[], bool]) -> Plan[None]:
-        """Calls `on_stale`. It is a separate plan, so that a request which hangs does not delay the call."""
-        while self.on_stale is not None and is_followed():
-            left = self._stale_at - lease_clock()
-            if (left <= 0) != self._reported_stale:
-                self._reported_stale = left <= 0
+    def report_during(self, polls: Plan[None]) -> Plan[None]:
+        """Runs the polls, and calls `on_stale` in a separate plan, which no request can delay."""
+        if self.on_stale is None:
+            return (yield from polls)
+        is_followed = True
+        wake = yield Start(self._report(self.on_stale, lambda: is_followed), "clusterkit-stale")
+        try:
+            yield from polls
+        finally:
+            is_followed = False
+            wake()
+            self._changed.notify()
+
+    def _report(self, on_stale: Callable[[bool], object], is_followed: Callable[[], bool]) -> Plan[None]:
+        while is_followed():
+            if self.is_stale != self._reported_stale:
+                self._reported_stale = not self._reported_stale
                 try:
-                    yield Call(partial(self.on_stale, self._reported_stale))
+                    yield Call(partial(on_stale, self._reported_stale))
                 except Exception:
                     _log.exception("on_stale has failed")
             try:
-                yield Sleep(left if 0 < left < _MAX_SLEEP else _MAX_SLEEP)
+                if self._reported_stale:
+                    yield Until(self._changed, lambda: not (self.is_stale and is_followed()), None)
+                else:
+                    yield Sleep(self._stale_at)
             except (Closed, Forked):
                 return

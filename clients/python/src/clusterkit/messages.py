@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from types import MappingProxyType
@@ -14,6 +15,9 @@ if TYPE_CHECKING:
 
 NO_HEADERS: Mapping[str, str] = MappingProxyType({})
 JSON: Mapping[str, str] = MappingProxyType({"Content-Type": "application/json"})
+GZIP: Mapping[str, str] = MappingProxyType({"Accept-Encoding": "gzip"})
+
+_MAX_INFLATED = 1024**3  # Bytes. The quotas keep the largest list far below this.
 
 
 def duration_text(name: str, seconds: float) -> str:
@@ -34,6 +38,20 @@ def cut_to_bytes(text: str, size: int) -> str:
     return text.encode(errors="replace")[:size].decode(errors="ignore")
 
 
+def decoded(body: bytes, headers: Mapping[str, str]) -> bytes:
+    """Returns the body of a response without its compression. Raises OSError if that is damaged."""
+    if not body or headers.get("content-encoding", "").lower() != "gzip":
+        return body
+    inflater = zlib.decompressobj(16 + zlib.MAX_WBITS)
+    try:
+        body = inflater.decompress(body, _MAX_INFLATED)
+    except zlib.error as error:
+        raise OSError(f"the compressed response is damaged: {error}") from error
+    if not inflater.eof:
+        raise OSError("the compressed response is incomplete or too large")
+    return body
+
+
 @dataclass(frozen=True)
 class Request:
     method: str
@@ -44,6 +62,12 @@ class Request:
     @property
     def changes(self) -> bool:
         return self.method != "GET"
+
+    def length_header(self) -> dict[str, str]:
+        """Returns the header Content-Length if the request needs one."""
+        if self.body is None and self.method in ("GET", "DELETE"):
+            return {}
+        return {"Content-Length": str(memoryview(self.body or b"").nbytes)}
 
 
 @dataclass(frozen=True)

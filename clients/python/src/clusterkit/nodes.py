@@ -17,7 +17,7 @@ from clusterkit.connections import CONNECT_TIMEOUT
 from clusterkit.endpoints import Endpoint, Endpoints
 from clusterkit.errors import Closed, ClusterKitError, Outcome
 from clusterkit.identity import ANY, Identity
-from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
+from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request, duration_text
 from clusterkit.plans import Ask, Pause, Plan
 from clusterkit.retrying import (
     MAX_PAUSE,
@@ -30,6 +30,7 @@ from clusterkit.retrying import (
 )
 from clusterkit.token_renewal import exchange
 
+GRACE = 3.0  # The response to a request that waits may take this many seconds longer.
 _MAX_INDEX_AGE = 5.0  # Seconds. With an older index, a busy cluster would refuse a retry that is new to it.
 
 
@@ -96,7 +97,7 @@ class Nodes:
 
         It pauses for at most `max_pause` seconds between attempts, and raises ClusterKitError.
         """
-        return self._send(Request("GET", target, headers=headers), at_least, timeout, max_pause)
+        return self._send(Request("GET", target, headers=headers), at_least, timeout, max_pause, None)
 
     def change(
         self,
@@ -106,13 +107,15 @@ class Nodes:
         headers: Mapping[str, str] = NO_HEADERS,
         timeout: float | None = None,
         max_pause: float = MAX_PAUSE,
+        wait: float | None = None,
     ) -> Plan[Answer]:
         """Sends a write that is applied once, however often it is retried, and returns the response.
 
-        It pauses for at most `max_pause` seconds between attempts, and raises ClusterKitError.
+        It pauses for at most `max_pause` seconds between attempts, and raises ClusterKitError. With `wait`,
+        the nodes may keep the request for this many seconds in all, and the timeout begins after that.
         """
         request = Request(method, target, body, {"Idempotency-Key": str(uuid.uuid4()), **headers})
-        return self._send(request, 0, timeout, max_pause)
+        return self._send(request, 0, timeout, max_pause, wait)
 
     def remove(
         self, target: str, timeout: float | None = None, headers: Mapping[str, str] = NO_HEADERS
@@ -190,9 +193,11 @@ class Nodes:
                 index.probe_refused()
                 raise
 
-    def _send(self, request: Request, at_least: int, timeout: float | None, max_pause: float) -> Plan[Answer]:
-        timeout = self.timeout if timeout is None else timeout
-        failures, deadline = Failures(request.changes), time.monotonic() + timeout
+    def _send(
+        self, request: Request, at_least: int, timeout: float | None, max_pause: float, wait: float | None
+    ) -> Plan[Answer]:
+        timeout, waits_until = self.timeout if timeout is None else timeout, time.monotonic() + (wait or 0.0)
+        failures, deadline = Failures(request.changes), waits_until + timeout
         place, count = self.preferred, len(self.endpoints.all)
         share = timeout / min(count, max(self.endpoints.given, 3))  # A frozen node leaves time for others.
         index = WriteIndex(failures, count)
@@ -208,10 +213,13 @@ class Nodes:
                 yield from self._probe(place, index, min(left, share))
                 began = time.monotonic()
                 left = max(deadline - began, 0.001)
-                indexed = index.added_to(request, self._seen[0])
+                indexed, limit = index.added_to(request, self._seen[0]), min(left, share)
+                if wait is not None:
+                    rest = max(math.ceil((waits_until - began) * 1000), 0) / 1000
+                    indexed = replace(indexed, target=f"{request.target}&wait={duration_text('wait', rest)}")
+                    limit = min(left, rest + min(share, GRACE))
                 # A large response on a slow link would take as long from any other node.
-                for_body = max(left - share, 0)
-                response = yield from self.ask(place, indexed, min(left, share), at_least, for_body)
+                response = yield from self.ask(place, indexed, limit, at_least, left - limit)
             except Closed:
                 raise Closed(failures.outcome()) from None
             except NoAnswer as failure:
@@ -223,7 +231,8 @@ class Nodes:
                     raise failures.ended_by(refusal) from None
                 failures.refused(refusal)
             except BaseException:  # The caller's own timeout has ended the wait, as in asyncio.wait_for().
-                self.preferred = self.after(place)
+                if time.monotonic() >= waits_until:  # Until then, silence is no fault of the node.
+                    self.preferred = self.after(place)
                 raise
             else:
                 self.preferred = place

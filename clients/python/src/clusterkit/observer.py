@@ -14,7 +14,7 @@ from clusterkit.plans import Pause, Plan
 from clusterkit.retrying import SHORT_PAUSE
 from clusterkit.session import CLEANUP_TIMEOUT
 from clusterkit.term import LockOptions, deadline_after
-from clusterkit.watch import WatchFeed
+from clusterkit.watch import Change, WatchFeed
 
 CallsT = TypeVar("CallsT")
 
@@ -38,23 +38,28 @@ def read_locked_key(options: LockOptions, timeout: float | None) -> Plan[Answer 
     return response if response.number("x-clusterkit-lock-index") else None
 
 
-def read_leader(options: LockOptions, timeout: float | None = None) -> Plan[Leader | None]:
-    """Returns the current leader, or None if there is none. Raises ClusterKitError."""
-    response = yield from read_locked_key(options, timeout)
+def _leader_in(response: Answer | None) -> Leader | None:
     return Leader(response.body, response.number("x-clusterkit-lock-index")) if response else None
+
+
+def read_leader(options: LockOptions) -> Plan[Leader | None]:
+    """Returns the current leader, or None if there is none. Raises ClusterKitError."""
+    return _leader_in((yield from read_locked_key(options, None)))
 
 
 class _KeyChanges(WatchFeed):
     max_pause = SHORT_PAUSE
 
-    def discard(self) -> None:
+    def take_rest(self) -> list[Change]:
+        rest = list(self._pending)
         self._pending.clear()
+        return rest
 
 
 class ObserverPlans:
-    """Reads the leader again after each change of the key. A plan that is cancelled loses no change.
+    """Follows the key with a watch. A plan that is cancelled loses no change.
 
-    The watch cannot supply the content, because its changes do not say whether the key is locked.
+    It reads the leader again after a write, because the watch does not say whether the key is locked.
     """
 
     def __init__(self, options: LockOptions) -> None:
@@ -62,6 +67,7 @@ class ObserverPlans:
         self._must_read = True
         self._has_returned = False
         self._last: Leader | None = None
+        self._version = 0  # The last read has covered the changes up to this version.
         self._read_problem: ClusterKitError | None = None
 
     @property
@@ -79,28 +85,42 @@ class ObserverPlans:
         while True:
             if not self._must_read:
                 change = yield from self._changes.next(deadline - time.monotonic())
-                self._must_read = change is not None
+                if change is not None and self._apply([change, *self._changes.take_rest()]):
+                    return self._last
             if self._must_read and (yield from self._read(deadline)):
                 return self._last
             if time.monotonic() >= deadline:
                 raise TimeoutError(f"no new state of the election '{self._options.key}' in {timeout} s")
 
+    def _apply(self, changes: list[Change]) -> bool:
+        """Returns whether the changes alone show a new state, or else notes if a read is needed."""
+        if any(change.kind not in ("set", "deleted") for change in changes):
+            self._must_read = True
+        elif changes[-1].version > self._version:
+            if changes[-1].kind == "deleted":
+                return self._show(None)
+            self._must_read = True
+        return False
+
     def _read(self, deadline: float) -> Plan[bool]:
         """Returns whether there is a new state."""
-        self._changes.discard()
+        self._changes.take_rest()
         timeout = min(self._options.nodes.timeout, max(deadline - time.monotonic(), CLEANUP_TIMEOUT))
         try:
-            leader = yield from read_leader(self._options, timeout)
+            response = yield from read_locked_key(self._options, timeout)
         except ClusterKitError as error:
             if not error.is_outage:
                 raise
             self._read_problem = error
             yield Pause(min(SHORT_PAUSE, max(deadline - time.monotonic(), 0.0)))
             return False
+        self._version = response.number("x-clusterkit-version") if response else 0
+        self._must_read, self._read_problem = False, None
+        return self._show(_leader_in(response))
+
+    def _show(self, leader: Leader | None) -> bool:
         is_new = leader != self._last or not self._has_returned
-        self._last, self._read_problem = leader, None
-        self._has_returned = True
-        self._must_read = False
+        self._last, self._has_returned = leader, True
         return is_new
 
 

@@ -6,7 +6,8 @@ each. calls.py runs the steps on threads, and aio/calls.py runs them on an event
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any, Protocol, TypeAlias, TypeVar
 
@@ -15,6 +16,7 @@ from clusterkit.forks import PerProcess
 from clusterkit.messages import Request
 
 T = TypeVar("T")
+Y = TypeVar("Y")
 
 
 @dataclass(frozen=True)
@@ -58,9 +60,17 @@ class Start:
 
 @dataclass(frozen=True)
 class Sleep:
-    """A step that makes a background plan wait until it is woken. It may raise Closed."""
+    """A step that makes a background plan wait for a time, or until it is woken. It may raise Closed."""
 
-    seconds: float
+    until: float  # This is a time of lease_clock(), so a suspend counts.
+    slack: float = 0.0  # The plan may continue this many seconds late, if that saves a thread.
+
+
+@dataclass(frozen=True)
+class AfterClose:
+    """A step that runs a short plan over new connections, although the client is closed."""
+
+    plan: Plan[None]
 
 
 @dataclass(frozen=True)
@@ -81,6 +91,31 @@ class Signal:
         for wake in self.listeners.get().copy():
             wake()
 
+    @contextmanager
+    def listening(self, wake: Callable[[], object]) -> Iterator[None]:
+        """Calls `wake` at each notification during the block."""
+        listeners = self.listeners.get()
+        try:
+            listeners.add(wake)
+            yield
+        finally:
+            listeners.discard(wake)
+
+
+class Flag(Signal):
+    """A signal for something that happens once."""
+
+    _is_set = False
+
+    def is_set(self) -> bool:
+        """Returns whether set() was called."""
+        return self._is_set
+
+    def set(self) -> None:
+        """Sets the flag, and wakes all waiting plans of this process."""
+        self._is_set = True
+        self.notify()
+
 
 @dataclass(frozen=True)
 class Until:
@@ -94,13 +129,32 @@ class Until:
     seconds: float | None
 
 
-Step: TypeAlias = Ask | ReadToken | Pause | Start | Sleep | Call | Until
+Step: TypeAlias = Ask | ReadToken | Pause | Start | Sleep | AfterClose | Call | Until
 Plan: TypeAlias = Generator[Step, Any, T]
+
+
+def intercept(plan: Plan[T], take: Callable[[Step], Generator[Y, Any, object]]) -> Generator[Y, Any, T]:
+    """Runs a plan, and replaces each of its steps by what `take` yields and returns for that step."""
+    try:
+        step = next(plan)
+        while True:
+            try:
+                result = yield from take(step)
+            except GeneratorExit:
+                plan.close()
+                raise
+            except BaseException as error:
+                step = plan.throw(error)
+            else:
+                step = plan.send(result)
+    except StopIteration as end:
+        returned: T = end.value
+        return returned
 
 
 @dataclass(frozen=True)
 class Background:
-    """Controls a plan that runs on a thread or task of its own.
+    """Controls a plan that runs in the background.
 
     `wake` ends its Sleep steps. `stop` does the same, and also cancels a task. A thread cannot be cancelled,
     so the plan must check for itself whether it is still needed.

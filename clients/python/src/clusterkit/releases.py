@@ -9,7 +9,7 @@ import logging
 from collections.abc import Callable
 
 from clusterkit.errors import Closed, ClusterKitError, Forked
-from clusterkit.plans import Pause, Plan, Start
+from clusterkit.plans import AfterClose, Pause, Plan, Start
 from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE
 from clusterkit.session import CLEANUP_TIMEOUT, Session
 
@@ -51,12 +51,18 @@ class Release:
         self._may_hold = False
         yield from self.briefly()
 
-    def briefly(self) -> Plan[None]:
-        """Tries for a moment and leaves the rest to the background. It raises no ClusterKitError."""
+    def briefly(self, despite_close: bool = False) -> Plan[None]:
+        """Tries for a moment and leaves the rest to the background. It raises no ClusterKitError.
+
+        If the client is closed, the session expires by itself, unless `despite_close` gives it one attempt.
+        """
         try:
             yield from self._attempt(CLEANUP_TIMEOUT)
-        except (Closed, Forked):
-            pass  # The session expires by itself, or belongs to the parent.
+        except Closed:
+            if despite_close:
+                yield AfterClose(self._last_attempt())
+        except Forked:
+            pass  # The session belongs to the parent.
         except GeneratorExit:
             raise
         except BaseException as error:
@@ -82,6 +88,12 @@ class Release:
             except ClusterKitError as error:
                 pause = MAX_PAUSE if error.code == "too_many_requests" else SHORT_PAUSE / 2
             yield Pause(pause)
+
+    def _last_attempt(self) -> Plan[None]:
+        try:
+            yield from self._attempt(CLEANUP_TIMEOUT)
+        except ClusterKitError as error:
+            _log.info("the session %s of a closed client is left to expire: %s", self._session.id, error)
 
     def _attempt(self, timeout: float) -> Plan[None]:
         if self._may_hold:

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Literal
 
-from clusterkit.clock import MAX_SLEEP, lease_clock
+from clusterkit.clock import lease_clock
 from clusterkit.errors import ClusterKitError
 from clusterkit.forks import Process
 from clusterkit.messages import JSON, Answer
@@ -42,6 +42,7 @@ class Session:
     ) -> None:
         self.id, self.process = "", Process()
         self.may_hold = False  # A request for the lock has succeeded, or has had no response.
+        self.may_wait = False  # A request that waits for the lock has had no final response.
         self._nodes, self._ttl, self._on_lost, self._purpose = nodes, ttl, on_lost, purpose
         self._mutex = threading.Lock()  # It orders an acquisition and the loss.
         self.lock_index = 0  # This is the fencing token of the lock that the program was given.
@@ -102,8 +103,11 @@ class Session:
         except ClusterKitError:
             pass  # The session expires by itself.
 
+    def _lost_at(self) -> float:
+        return self._renewed + self._ttl * 2 / 3
+
     def _time_left(self) -> float:
-        return self._renewed + self._ttl * 2 / 3 - lease_clock()
+        return self._lost_at() - lease_clock()
 
     def _wake(self) -> None:
         for wake in self._wakers:
@@ -112,7 +116,7 @@ class Session:
     def _report_loss(self, on_lost: Callable[[], object]) -> Plan[None]:
         with suppress(ClusterKitError):  # The client is closed, or this is the child of a fork.
             while self.is_alive:
-                yield Sleep(min(self._time_left(), MAX_SLEEP))
+                yield Sleep(self._lost_at())
         if self.process.is_current:
             with self._mutex:
                 self._lost, held = True, self.lock_index != 0 or self._purpose == "keys"
@@ -132,8 +136,8 @@ class Session:
             self._wake()
 
     def _renew_in_time(self) -> Plan[bool]:
-        while not self._is_ending and (left := self._renewed + self._ttl / 3 - lease_clock()) > 0:
-            yield Sleep(min(left, MAX_SLEEP))
+        while not self._is_ending and not self.is_renewal_due:
+            yield Sleep(self._renewed + self._ttl / 3)
         if not self.is_alive:
             return False
         began, lock, target = lease_clock(), self.lock_index, f"/v1/sessions/{self.id}/renew"

@@ -8,21 +8,18 @@ import uuid
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import partial
 from urllib.parse import quote
 
-from clusterkit.errors import ClusterKitError, LockDelayed, Outcome
-from clusterkit.feed import GRACE
+from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.messages import Answer
-from clusterkit.nodes import Nodes
+from clusterkit.nodes import GRACE, Nodes
 from clusterkit.plans import Pause, Plan, Signal, Until
-from clusterkit.release_feed import ReleaseFeed
 from clusterkit.releases import Release
-from clusterkit.retrying import FIRST_PAUSE, SHORT_PAUSE
+from clusterkit.retrying import SHORT_PAUSE
 from clusterkit.session import CLEANUP_TIMEOUT, Purpose, Session, refuse_zero_ttl
 
 _REFUSALS = ("locked", "lock_delayed", "no_session")
-_MAX_RELEASE_WAIT = 5.0  # A waiter tries again after this many seconds, in case its node hangs.
+_MAX_WAIT = 5.0  # A waiter repeats its request after this many seconds, in case its node hangs.
 
 
 @dataclass(frozen=True)
@@ -141,43 +138,63 @@ class Term:
 
     def _give_up(self) -> Plan[None]:
         if release := self._take_release():
-            yield from release.briefly()
+            yield from release.briefly(despite_close=True)
 
     def _free(self, session: Session, timeout: float) -> Plan[object]:
         target = f"{self._options.target}?release={session.id}"
         return self._nodes.change("PUT", target, timeout=timeout, max_pause=SHORT_PAUSE)
 
-    def _request(self, target: str, timeout: float) -> Plan[Answer]:
-        headers = {"Idempotency-Key": str(uuid.uuid4())}
-        send = partial(self._nodes.change, "PUT", target, self._value, headers, max_pause=SHORT_PAUSE)
+    def _request(self, session: Session, key: str, timeout: float, wait: float | None) -> Plan[Answer]:
+        """Asks for the lock under an idempotency key. With `wait`, it takes its turn in the lock's queue."""
+        target, headers = f"{self._options.target}?acquire={session.id}", {"Idempotency-Key": key}
+        session.may_wait |= wait is not None
         try:
-            return (yield from send(timeout))
+            response = yield from self._nodes.change(
+                "PUT", target, self._value, headers, timeout, SHORT_PAUSE, wait
+            )
+        except ClusterKitError as error:
+            session.may_wait &= error.code not in _REFUSALS
+            raise
+        session.may_wait = False
+        return response
+
+    def _take(self, session: Session, timeout: float, wait: float | None = None) -> Plan[bool]:
+        """Requests the lock. Returns False if the session was lost meanwhile."""
+        key = str(uuid.uuid4())
+        try:
+            response = yield from self._request(session, key, timeout, wait)
         except (GeneratorExit, Exception):
             raise
         except BaseException:
             # The caller was cancelled. If _free() overtook this request, the deletion of the session would
             # start the lock delay. A response to the same idempotency key prevents that.
             with suppress(ClusterKitError):
-                yield from send(CLEANUP_TIMEOUT)
+                yield from self._request(session, key, CLEANUP_TIMEOUT, None if wait is None else 0.0)
             raise
-
-    def _take(self, session: Session, timeout: float) -> Plan[bool]:
-        """Requests the lock. Returns False if the session was lost meanwhile."""
-        response = yield from self._request(f"{self._options.target}?acquire={session.id}", timeout)
         index = response.number("x-clusterkit-lock-index")
         if is_held := session.hold(index):
             self.index = index
         return is_held
 
+    def _end_wait(self, session: Session, timeout: float) -> Plan[int]:
+        """Keeps an abandoned request from being granted later. Returns the fencing token, or else 0."""
+        try:
+            response = yield from self._request(session, str(uuid.uuid4()), timeout, 0.0)
+        except ClusterKitError as error:
+            if error.code in _REFUSALS:
+                return 0
+            raise
+        return response.number("x-clusterkit-lock-index")
+
     def _timeout_until(self, last: float) -> float:
         return min(self._nodes.timeout, max(last - time.monotonic(), CLEANUP_TIMEOUT))
 
     def _contend_through_outages(self, deadline: float) -> Plan[bool]:
-        last = math.inf if deadline <= time.monotonic() else deadline + GRACE
-        is_reported = False
+        waits, is_reported = deadline > time.monotonic(), False
+        last = deadline + GRACE if waits else math.inf
         while True:
             try:
-                return (yield from self._contend(deadline, last))
+                return (yield from self._contend(deadline, last, waits))
             except ClusterKitError as error:
                 if not error.is_outage or time.monotonic() >= deadline:
                     raise
@@ -186,31 +203,31 @@ class Term:
                 is_reported = True
             yield Pause(min(SHORT_PAUSE, max(deadline - time.monotonic(), 0.0)))
 
-    def _contend(self, deadline: float, last: float) -> Plan[bool]:
-        """No request continues beyond `last`."""
-        releases = ReleaseFeed(self._nodes, self._options.key)
+    def _contend(self, deadline: float, last: float, waits: bool) -> Plan[bool]:
+        """No request continues beyond `last`. The session keeps its place from one request to the next."""
         while True:
             session = yield from self._living_session(last)
             was_in_doubt, session.may_hold = session.may_hold, True
+            now = time.monotonic()
+            wait = min(max(deadline - now, 0.0), self._options.ttl, _MAX_WAIT)
+            timeout = self._timeout_until(last - wait)
             try:
-                if (yield from self._take(session, self._timeout_until(last))):
+                if (yield from self._take(session, timeout, wait if waits else None)):
                     return True
                 continue
             except ClusterKitError as refusal:
-                if refusal.code not in _REFUSALS:
+                if refusal.code in _REFUSALS:
+                    session.may_hold = False
+                elif refusal.code != "idempotency_expired" or not waits:
                     session.may_hold = was_in_doubt or refusal.is_outage or refusal.outcome == Outcome.UNKNOWN
                     raise
-                session.may_hold = False
                 if refusal.code == "no_session":
                     self._take_release()  # This ends the renewals, and there is nothing to delete.
                     continue
-                delay = refusal.seconds if isinstance(refusal, LockDelayed) else None
-            if (left := deadline - time.monotonic()) <= 0:
+            if time.monotonic() >= deadline:
                 return False
-            if delay is None:
-                yield from releases.next(min(left, self._options.ttl, _MAX_RELEASE_WAIT))
-            else:
-                yield Pause(min(left, max(delay, FIRST_PAUSE)))
+            if (early := now + wait - time.monotonic()) > 0:  # The node has not kept the request.
+                yield Pause(min(early, SHORT_PAUSE))
 
     def _living_session(self, last: float) -> Plan[Session]:
         """A session whose creation spanned an outage would be lost at once, so it is replaced."""

@@ -12,39 +12,43 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from clusterkit.calls import Calls
+from clusterkit.calls import Calls, wait_for
 from clusterkit.errors import Closed, Outcome
 from clusterkit.forks import PerProcess
+from clusterkit.plans import Signal
 from clusterkit.term import Term
-
-_POLL = 0.1  # A waiting thread checks at this interval whether the client was closed.
 
 
 class _Turn:
     """Admits one thread at a time, as often as it asks. Unlike with an RLock, any thread may give it back."""
 
     def __init__(self, calls: Calls) -> None:
-        self._calls, self._changed = calls, threading.Condition()
+        self._calls, self._mutex, self._changed = calls, threading.RLock(), Signal()
         self._count = 0
         self.owner: threading.Thread | None = None
 
     def take(self, deadline: float) -> bool:
         """Returns False if another thread keeps the turn until the deadline. Raises Closed."""
         thread = threading.current_thread()
-        with self._changed:
-            while self._count > 0 and self.owner is not thread:
-                if (left := deadline - time.monotonic()) <= 0:
-                    return False
-                if self._calls.closed:
-                    raise Closed(Outcome.NOT_APPLIED)
-                self._changed.wait(min(_POLL, left))
-            self.owner, self._count = thread, self._count + 1
-            return True
+        while True:
+            with self._mutex:
+                if self._count == 0 or self.owner is thread:
+                    self.owner, self._count = thread, self._count + 1
+                    return True
+            if (left := deadline - time.monotonic()) <= 0:
+                return False
+            if self._calls.closed:
+                raise Closed(Outcome.NOT_APPLIED)
+            with self._calls.closing.listening(lambda: self._changed.notify()):  # Each thread adds its own.
+                wait_for(self._changed, self._is_free_or_closed, left if left < math.inf else None)
 
     def give_back(self) -> None:
-        with self._changed:
+        with self._mutex:
             self._count -= 1
-            self._changed.notify_all()
+        self._changed.notify()
+
+    def _is_free_or_closed(self) -> bool:
+        return self._count == 0 or self._calls.closed
 
 
 class _State:

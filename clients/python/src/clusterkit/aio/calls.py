@@ -5,22 +5,29 @@ from __future__ import annotations
 import asyncio
 import inspect
 import logging
+import math
 from collections import defaultdict
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
+from functools import partial
 from typing import Any, TypeVar
 
 from clusterkit.access import Access
 from clusterkit.aio.connections import Connections
+from clusterkit.aio.timer import Timer, resolve
+from clusterkit.clock import lease_clock
 from clusterkit.errors import Closed
 from clusterkit.forks import Process
 from clusterkit.plans import (
+    AfterClose,
     Ask,
     Background,
     Call,
+    Flag,
     Followed,
     Pause,
     Plan,
     ReadToken,
+    Signal,
     Sleep,
     Start,
     Step,
@@ -52,10 +59,34 @@ class _OnLoop:
     def __init__(self, access: Access) -> None:
         self.loop, self.process = asyncio.get_running_loop(), Process()
         self.connections = Connections(access)
-        self.closing = asyncio.Event()
+        self.closing, self.timer = Signal(), Timer()
+        self.contenders: set[asyncio.Future[None]] = set()
         self.tasks: set[asyncio.Task[None]] = set()
         self.first_reads: defaultdict[Followed, asyncio.Lock] = defaultdict(asyncio.Lock)
         self.followers: dict[Followed, asyncio.Task[None]] = {}
+
+    async def wait(self, signal: Signal, is_met: Callable[[], bool], seconds: float | None) -> None:
+        """Runs an Until step."""
+        if not is_met():
+            woken = self.loop.create_future()
+            limit = None if seconds is None else self.loop.call_later(seconds, resolve, woken)
+            try:
+                with signal.listening(partial(resolve, woken)):
+                    await woken
+            finally:
+                if limit is not None:
+                    limit.cancel()
+
+    async def sleep(self, alarm: Flag, until: float) -> None:
+        """Runs a Sleep step."""
+        if not alarm.is_set() and lease_clock() < until:
+            woken = self.loop.create_future()
+            self.timer.add(woken, until)
+            try:
+                with alarm.listening(partial(resolve, woken)):
+                    await woken
+            finally:
+                self.timer.remove(woken)
 
 
 class Calls:
@@ -73,7 +104,7 @@ class Calls:
         """Whether the caller is a task of start()."""
         return asyncio.current_task() in self._here().tasks
 
-    async def run(self, plan: Plan[T], woken: asyncio.Event | None = None) -> T:
+    async def run(self, plan: Plan[T], alarm: Flag | None = None) -> T:
         """Runs a plan to its end, and returns its result or raises its error.
 
         A cancellation is raised in the plan, which may run more steps to clean up.
@@ -84,7 +115,7 @@ class Calls:
             while True:
                 try:
                     here.process.require_for_step()
-                    result = await self._take(here, step, woken)
+                    result = await self._take(here, step, alarm)
                 except BaseException as error:
                     if isinstance(error, GeneratorExit) or (isinstance(step, Call) and _ends_task(error)):
                         plan.close()
@@ -95,6 +126,16 @@ class Calls:
         except StopIteration as end:
             returned: T = end.value
             return returned
+
+    async def contend(self, plan: Plan[T]) -> T:
+        """Runs a plan that waits for a lock. close() waits for it, because it may have to release that."""
+        here = self._here()
+        here.contenders.add(ended := here.loop.create_future())
+        try:
+            return await self.run(plan)
+        finally:
+            here.contenders.discard(ended)
+            resolve(ended)
 
     def start(self, work: Coroutine[Any, Any, None], name: str) -> asyncio.Task[None]:
         """Returns a task for `work`, which begins only after this call has returned.
@@ -109,7 +150,7 @@ class Calls:
 
     def spawn(self, plan: Plan[None], name: str) -> Background:
         """Runs a plan in a task of the running event loop."""
-        alarm = asyncio.Event()
+        alarm = Flag()
         task = self.start(self.run(plan, alarm), name)
 
         def is_running() -> bool:
@@ -133,12 +174,13 @@ class Calls:
                 here.followers[followed] = self.start(self.run(followed.keep_up()), "clusterkit-events")
 
     async def close(self, timeout: float) -> None:
-        """Ends the calls in progress, and waits up to `timeout` seconds for the tasks of start()."""
+        """Ends the calls in progress, and waits up to `timeout` seconds for start() and contend()."""
         self.closed = True
         here = self._here()
-        here.closing.set()
+        here.closing.notify()
+        here.timer.wake(math.inf)
         await here.connections.close()
-        if others := here.tasks - {asyncio.current_task()}:
+        if others := (here.tasks | here.contenders) - {asyncio.current_task()}:
             await asyncio.wait(others, timeout=timeout)
 
     def _here(self) -> _OnLoop:
@@ -152,7 +194,7 @@ class Calls:
         self._last = _OnLoop(self.access)
         return self._last
 
-    async def _take(self, here: _OnLoop, step: Step, woken: asyncio.Event | None) -> object:
+    async def _take(self, here: _OnLoop, step: Step, alarm: Flag | None) -> object:
         if self.closed and isinstance(step, Ask | ReadToken | Sleep):
             raise Closed()
         match step:
@@ -161,21 +203,20 @@ class Calls:
             case ReadToken(timeout):
                 return await here.connections.read_token(timeout)
             case Pause(seconds):
-                if not self.closed:
-                    await wait_for(here.closing, seconds)
-            case Sleep(seconds):
-                assert woken is not None
-                await wait_for(woken, seconds)
+                await here.wait(here.closing, lambda: self.closed, seconds)
+            case Sleep(until):
+                assert alarm is not None
+                await here.sleep(alarm, until)
             case Start(plan, name):
                 return self.spawn(plan, name).wake
-            case Until(signal, is_met, limit):
-                notified, listeners = asyncio.Event(), signal.listeners.get()
-                listeners.add(notified.set)
+            case AfterClose(plan):
+                calls = Calls(self.access)
                 try:
-                    if not is_met():
-                        await wait_for(notified, limit)
+                    await calls.run(plan)
                 finally:
-                    listeners.discard(notified.set)
+                    await calls.close(0)
+            case Until(signal, is_met, limit):
+                await here.wait(signal, is_met, limit)
             case Call(function):
                 result = function()
                 return await result if inspect.isawaitable(result) else result

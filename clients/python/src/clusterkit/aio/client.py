@@ -286,6 +286,7 @@ class Client(ClientBase[Worker]):
 
         It raises no ClusterKitError. Calls that are in progress in other tasks fail, and so do later calls.
         Release locks and resign first: the client no longer renews or releases them, so they expire.
+        A call that still waits for a lock gives up first, which leaves nothing held.
         """
         async with AsyncExitStack() as closing:  # It runs the steps in reverse, also after a cancellation.
             closing.push_async_callback(self._close_calls_and_workers)

@@ -54,7 +54,7 @@ class Election(ElectionBase):
     The leader holds the key's lock, and the key has the leader's value. After `ttl` seconds without a
     renewal, the key is deleted, and another candidate can lead one `ttl` later. If the renewals fail, a task
     calls `on_lost` and awaits its result while a third of `ttl` is left. A paused leader may not notice a
-    loss, so pass the election as the `fence` of your writes. Candidates have no order.
+    loss, so pass the election as the `fence` of your writes. Candidates lead in order of arrival.
 
     Each task that campaigns needs an Election of its own. After a fork, the parent keeps the leadership.
     """
@@ -133,4 +133,4 @@ class Election(ElectionBase):
     async def _campaign(self, value: bytes | str, timeout: float | None) -> bool:
         self._require_over()
         deadline, term = deadline_after(timeout), LeaderTerm(self._options, value, self._on_lost)
-        return await self._calls.run(self._terms.begin(term, deadline))
+        return await self._calls.contend(self._terms.begin(term, deadline))

@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping
 
 from clusterkit.addresses import Address
-from clusterkit.messages import Answer, Request
+from clusterkit.messages import Answer, Request, decoded
 
 LARGEST_BODY = 64 * 1024 * 1024  # more than any response of the API
 LARGE_REQUEST = 1024 * 1024
@@ -22,8 +22,7 @@ _STATUS = re.compile(r"HTTP/1\.([01]) ([0-9]{3})(?: .*)?")
 def head_of(address: Address, is_over_tls: bool, request: Request, headers: Mapping[str, str]) -> str:
     """Without the empty line."""
     host = address.server.removesuffix(":443" if is_over_tls else ":80")
-    length = {"Content-Length": str(len(request.body or b""))} if request.changes else {}
-    fields = {"Host": host, **length, **headers, **request.headers}
+    fields = {"Host": host, **request.length_header(), **headers, **request.headers}
     first = f"{request.method} {address.path}{request.target} HTTP/1.1\r\n"
     return first + "".join(f"{name}: {value}\r\n" for name, value in fields.items())
 
@@ -48,7 +47,7 @@ async def exchange(
     status = 100
     while status < 200:
         status, headers, keeps_alive = await _read_head(reader)
-    response = Answer(status, headers, await _read_body(reader, status, headers))
+    response = Answer(status, headers, decoded(await _read_body(reader, status, headers), headers))
     return response, keeps_alive and not reader.at_eof() and writer.transport.get_write_buffer_size() == 0
 
 

@@ -17,7 +17,7 @@ class Lock(LockPlans):
 
     The lock expires after `ttl` seconds without a renewal, and others can acquire it one `ttl` later. If the
     renewals fail, a task calls `on_lost` and awaits its result while a third of `ttl` is left. A paused
-    program may not notice a loss, so fence your writes. Waiters have no order.
+    program may not notice a loss, so fence your writes. Waiters get the lock in order of arrival.
 
     Each task needs a Lock of its own. After a fork, the parent keeps the lock, and the child holds nothing.
     """
@@ -46,7 +46,7 @@ class Lock(LockPlans):
             if self.held:  # A second task would believe that it has the lock for itself.
                 raise RuntimeError("this Lock is held already: make one for each task")
             term = Term(self._terms.options, self._on_lost)
-            return await self._calls.run(self._terms.begin(term, deadline_after(timeout)))
+            return await self._calls.contend(self._terms.begin(term, deadline_after(timeout)))
 
     async def release(self) -> None:
         """Releases the lock, so that others can acquire it at once.

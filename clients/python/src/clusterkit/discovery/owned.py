@@ -25,20 +25,24 @@ class Owned:
     def __init__(self, timeout: float) -> None:
         self._timeout = timeout
         self._owned: list[RegistrationPlans | ServiceWatchPlans] = []
-        self._mutex = PerProcess(threading.RLock)  # It guards _owned and _is_closing.
+        self._mutex = PerProcess(threading.RLock)  # It guards _owned and the next two.
         self._is_closing = False
+        self._prune_at = 0  # The closed ones are dropped when the list has this length.
 
     def adopt(self, plans: RegistrationPlans | ServiceWatchPlans) -> None:
         """Keeps the plans for close(), or raises Closed. A registration must not have begun yet."""
         with self._mutex.get():
             if self._is_closing:
                 raise Closed(Outcome.NOT_APPLIED) if isinstance(plans, RegistrationPlans) else Closed()
-            self._owned = [one for one in self._owned if not one.is_closed] + [plans]
+            if len(self._owned) >= self._prune_at:
+                self._owned = [one for one in self._owned if not one.is_closed]
+                self._prune_at = 2 * len(self._owned)
+            self._owned.append(plans)
 
     def close(self) -> Plan[None]:
         """Closes all that were adopted, and logs each deregistration that fails."""
         with self._mutex.get():
-            owned, self._is_closing = self._owned, True
+            owned, self._is_closing = [one for one in self._owned if not one.is_closed], True
         deadline = time.monotonic() + min(self._timeout, _CLOSE_TIMEOUT)
         registrations = [one for one in owned if isinstance(one, RegistrationPlans)]
         for one in owned:

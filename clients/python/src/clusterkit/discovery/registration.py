@@ -13,7 +13,7 @@ from urllib.parse import urlencode
 
 from clusterkit.blocks import cleanup_timeout, preserving
 from clusterkit.calls import Calls
-from clusterkit.clock import MAX_SLEEP, lease_clock
+from clusterkit.clock import lease_clock
 from clusterkit.discovery.health import HealthFunction, HealthReader
 from clusterkit.discovery.requests import REPORTS, Definition, ServicePlans, require_text
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
@@ -54,6 +54,7 @@ class RegistrationPlans:
         self.problem: ClusterKitError | None = None
         self._services, self._definition, self._ttl = services, definition, ttl
         self.nodes, self._process = services.nodes_for(definition), Process()
+        self._slot = ttl / 30  # The reports that are due within this many seconds are sent together.
         self._registrars = services.registrars_for(definition)
         # All addresses share this time, so that a node that hangs does not use up the TTL.
         limit = ttl / 2 if definition.cluster_wide else _MAX_ATTEMPT
@@ -84,7 +85,7 @@ class RegistrationPlans:
             raise
         if self._is_stopped:
             raise Closed(Outcome.UNKNOWN)
-        self._reporter = spawn(self._keep_alive(due), "clusterkit-registration")
+        self._reporter = spawn(self._services.reports.apply(self._keep_alive(due)), "clusterkit-registration")
 
     def stop(self) -> None:
         """Ends the reports, and prevents any further registration."""
@@ -129,8 +130,8 @@ class RegistrationPlans:
     def _keep_alive(self, due: float) -> Plan[None]:
         try:
             while not self._is_stopped:
-                if (left := due - lease_clock()) > 0:
-                    yield Sleep(min(left, MAX_SLEEP))
+                if lease_clock() < due:
+                    yield Sleep(due, self._slot)
                 else:
                     began, (status, note) = lease_clock(), (yield from self._health.read())
                     due = yield from self._beat(began, status, note)
@@ -155,7 +156,7 @@ class RegistrationPlans:
             return lease_clock() + min(_RETRY_PAUSE, self._ttl / 10)
         if not self._is_stopped:
             self.problem = None
-        return began + self._ttl / 3
+        return (began + self._ttl / 3) // self._slot * self._slot
 
     def _report(self, status: str, note: str, may_be_lost: bool = True) -> Plan[None]:
         if self._is_stopped:
@@ -224,10 +225,10 @@ class RegistrationBase(Generic[CallsT]):
 class Registration(RegistrationBase[Calls]):
     """Keeps an instance registered until it is closed. Services.register() creates it.
 
-    A thread reports the instance's health three times per TTL, and registers the instance again if the
-    cluster has lost it, was restored, or has another node at the first address. It retries after every
-    failure, and logs the first one of an outage to the logger `clusterkit`. The object is thread-safe. The
-    child of a fork neither reports nor deregisters.
+    It reports the instance's health three times per TTL, on threads that all registrations share. It
+    registers the instance again if the cluster has lost it, was restored, or has another node at the first
+    address. It retries after every failure, and logs the first one of an outage to the logger `clusterkit`.
+    The object is thread-safe. The child of a fork neither reports nor deregisters.
     """
 
     def close(self) -> None:

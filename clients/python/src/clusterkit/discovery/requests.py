@@ -11,9 +11,10 @@ from dataclasses import dataclass
 from typing import Any, Literal
 from urllib.parse import quote, urlencode
 
+from clusterkit.discovery.report_limit import ReportLimit
 from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.forks import PerProcess
-from clusterkit.messages import cut_to_bytes
+from clusterkit.messages import GZIP, cut_to_bytes
 from clusterkit.nodes import Nodes
 from clusterkit.options import listed
 from clusterkit.plans import Plan
@@ -144,7 +145,7 @@ class ServicePlans:
     def __init__(self, nodes: Nodes) -> None:
         hint = _FIRST_ADDRESS_ONLY if len(nodes.addresses) > 1 else ""
         self._home = Nodes(nodes.addresses[:1], nodes.timeout, identity=nodes.identity, silence_hint=hint)
-        self._all = nodes
+        self._all, self.reports = nodes, ReportLimit()
         # It maps what a call names to the instance's target, in the order of the last use.
         self._cluster_wide: dict[str, str] = {}
         self._mutex = PerProcess(threading.RLock)
@@ -195,7 +196,7 @@ class ServicePlans:
 
     def find(self, name: str, tags: str | Sequence[str], passing: bool) -> Plan[list[Service]]:
         """Returns the instances of a service that have all of the tags."""
-        response = yield from self._all.read(list_target(name, tags, passing))
+        response = yield from self._all.read(list_target(name, tags, passing), headers=GZIP)
         return [parse_service(instance) for instance in response.json()["instances"]]
 
     def _locate(self, name: str, id: str | None) -> tuple[Nodes, str]:

@@ -7,19 +7,19 @@ import math
 import threading
 import time
 from collections.abc import Sequence
-from dataclasses import replace
-from typing import Generic, NoReturn, TypeVar
+from typing import Generic, TypeVar
 from urllib.parse import urlencode
 
 from clusterkit.calls import Calls
 from clusterkit.clock import lease_clock
 from clusterkit.cluster_map import may_follow
-from clusterkit.discovery.requests import Service, list_target, parse_service
+from clusterkit.discovery.instance_list import apply_changes, parse_changes
+from clusterkit.discovery.requests import Service, list_target
 from clusterkit.errors import Closed, ClusterKitError, Forked, Unreachable
 from clusterkit.forks import PerProcess
 from clusterkit.identity import parse_cluster_id
 from clusterkit.map_age import reported_age
-from clusterkit.messages import Answer, NoAnswer, Request
+from clusterkit.messages import GZIP, NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Background, Pause, Plan, Signal, Spawn, Until
 from clusterkit.retrying import MAX_PAUSE, Refused
@@ -31,29 +31,6 @@ _GRACE = 2.0  # The response may take this many seconds longer.
 _RETRY_PAUSE = 0.5  # After all addresses have failed, the next round begins this many seconds later.
 
 _log = logging.getLogger("clusterkit")
-
-
-class _ReadOnlyMeta(dict[str, str]):
-    """Unlike a MappingProxyType, it works with json, pickle and dataclasses.asdict()."""
-
-    def _refuse(self, *_: object, **__: object) -> NoReturn:
-        raise TypeError("the meta of a watched instance is shared: copy it with dict() to change it")
-
-    __setitem__ = __delitem__ = clear = popitem = _refuse
-    __ior__ = pop = setdefault = update = _refuse  # type: ignore[assignment]
-
-    def __reduce__(self) -> tuple[object, ...]:
-        return dict, (dict(self),)
-
-
-def _parse_list(response: Answer) -> tuple[tuple[Service, ...], str]:
-    try:
-        body = response.json()
-        found = map(parse_service, body["instances"])
-        return tuple(replace(one, meta=_ReadOnlyMeta(one.meta)) for one in found), body["cursor"]
-    except (ValueError, KeyError, TypeError) as error:
-        message = "the response is no list of instances with a cursor"
-        raise ClusterKitError("unexpected_answer", message) from error
 
 
 class _Follower:
@@ -69,7 +46,8 @@ class ServiceWatchPlans:
         self.instances: tuple[Service, ...] = ()
         self.problem: ClusterKitError | None = None
         self.confirmed_at, self.is_closed = -math.inf, False
-        self._nodes, self._name, self._target, self._spawn = nodes, name, list_target(name, tags, True), spawn
+        self._nodes, self._name, self._spawn = nodes, name, spawn
+        self._target = list_target(name, tags, True) + "&changes=true"
         self._cursor, self._cluster, self._index = "", 0, 0
         self._failed_at = -math.inf  # The current problem began at this time.
         self._changed, self._follower = Signal(), PerProcess(_Follower)
@@ -77,7 +55,7 @@ class ServiceWatchPlans:
     def open(self) -> Plan[None]:
         """Reads the first list and starts to follow it, or raises ClusterKitError."""
         sent_at = lease_clock()
-        self._take((yield from self._nodes.read(self._target)), sent_at)
+        self._take((yield from self._nodes.read(self._target, headers=GZIP)), sent_at)
         self.follow()
 
     def follow(self) -> None:
@@ -91,7 +69,7 @@ class ServiceWatchPlans:
         """Returns the list once it differs from `known`, or after the timeout. Raises Closed."""
         known, deadline = tuple(known), time.monotonic() + (math.inf if timeout is None else timeout)
         self.follow()
-        while (current := self.instances) == known:
+        while (current := self.instances) is known or current == known:
             if self.is_closed:
                 raise Closed()
             if (left := deadline - time.monotonic()) <= 0:
@@ -136,10 +114,12 @@ class ServiceWatchPlans:
         """Returns False while no quorum has confirmed the list since the last problem began.
 
         During a problem, a poll does not wait for changes, so that it notices the recovery at once.
+        Only then is the whole list likely, because the node may have restarted.
         """
         wait, sent_at = _WAIT if self.problem is None else 0, lease_clock()
         query = urlencode({"since": self._cursor, "wait": f"{wait}s"})
-        response = yield from self._nodes.ask(place, Request("GET", f"{self._target}&{query}"), wait + _GRACE)
+        request = Request("GET", f"{self._target}&{query}", headers=NO_HEADERS if wait else GZIP)
+        response = yield from self._nodes.ask(place, request, wait + _GRACE)
         if self.is_closed:
             raise Closed()
         # A response that arrives after the wait was delayed, for example while this program was paused.
@@ -155,13 +135,15 @@ class ServiceWatchPlans:
         is_same_cluster = cluster == self._cluster
         if response.index < self._index if is_same_cluster else not may_follow(cluster, self._cluster):
             raise ClusterKitError("not_ready", "the node is behind the others")
-        instances, self._cursor = _parse_list(response)
+        changes = None if response.status == 204 and self._cursor else parse_changes(response)
         self._cluster, self._index = cluster, response.index
         confirmed_at = written_at - reported_age(response)
         self.confirmed_at = max(self.confirmed_at, confirmed_at) if is_same_cluster else confirmed_at
-        if instances != self.instances:
-            self.instances = instances
-            self._changed.notify()
+        if changes is not None:
+            if (instances := apply_changes(self.instances, changes)) is not self.instances:
+                self.instances = instances
+                self._changed.notify()
+            self._cursor = changes.cursor  # It comes last, so that the child of a fork misses no change.
 
     def _fail(self, error: ClusterKitError) -> None:
         if self.is_closed:

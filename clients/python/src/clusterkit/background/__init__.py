@@ -1,0 +1,1 @@
+"""The timer and the threads that background plans share."""

@@ -1,0 +1,65 @@
+"""Limits the connections and threads that the registrations of one client use. It does no I/O."""
+
+from __future__ import annotations
+
+import threading
+from collections import OrderedDict
+
+from clusterkit.addresses import Address
+from clusterkit.forks import PerProcess, Process
+from clusterkit.messages import NoAnswer
+from clusterkit.plans import Ask, Flag, Plan, Step, Until, intercept
+
+MAX_REQUESTS = 32  # This many may be in progress at one address.
+
+
+class _Queue:
+    """Admits the requests for one address in order, by setting their flags. It is thread-safe."""
+
+    def __init__(self) -> None:
+        self._mutex, self._process = threading.RLock(), Process()
+        self._waiting: OrderedDict[Flag, None] = OrderedDict()
+        self._admitted = 0
+
+    def join(self, turn: Flag) -> None:
+        with self._mutex:
+            self._waiting[turn] = None
+            self._admit()
+
+    def leave(self, turn: Flag) -> None:
+        if self._process.is_current:
+            with self._mutex:
+                self._waiting.pop(turn, None)
+                self._admitted -= turn.is_set()
+                self._admit()
+
+    def _admit(self) -> None:
+        if self._waiting and self._admitted < MAX_REQUESTS:
+            self._admitted += 1
+            self._waiting.popitem(last=False)[0].set()
+
+
+class ReportLimit:
+    """Each address has a limit of its own, so a node that hangs delays no request to another one."""
+
+    def __init__(self) -> None:
+        self._queues: PerProcess[dict[Address, _Queue]] = PerProcess(dict)
+
+    def apply(self, plan: Plan[None]) -> Plan[None]:
+        """Returns a plan whose requests first wait for their turn, each for as long as its timeout."""
+        return intercept(plan, self._take)
+
+    def _take(self, step: Step) -> Plan[object]:
+        if not isinstance(step, Ask):
+            return (yield step)
+        queues, turn = self._queues.get(), Flag()
+        queue = queues.get(step.address) or queues.setdefault(step.address, _Queue())
+        queue.join(turn)
+        try:
+            if not turn.is_set():
+                yield Until(turn, turn.is_set, step.timeout)
+            if not turn.is_set():
+                raise NoAnswer(step.address, False, "timed out behind the reports of other instances")
+            return (yield step)
+        finally:
+            queue.leave(turn)
