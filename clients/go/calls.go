@@ -79,18 +79,15 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 	}
 	defer leave()
 
-	if r.method != http.MethodGet {
-		r.header = map[string]string{"Idempotency-Key": randomHex(16), "X-ClusterKit-Run": r.run}
+	hasKey := r.method != http.MethodGet && !r.isRepeatable
+	if hasKey {
+		r.header = map[string]string{"Idempotency-Key": randomHex(16)}
 	}
 	timeout := or(r.timeout, c.timeout)
-	deadline := time.Now().Add(timeout)
-	count, shares := c.endpoints.Count(), len(c.bases)
-	for shares < count && shares < 3 { // Learned members do not make the shares tiny.
-		shares++
-	}
-	share := timeout / time.Duration(shares) // a frozen node leaves time for the others
-	if sooner, has := ctx.Deadline(); has {
-		share = shorter(share, longer(time.Until(sooner)/time.Duration(shares), time.Second))
+	deadline := time.Now().Add(timeout + r.wait)
+	count, share := c.endpoints.Count(), c.shareOf(ctx, timeout)
+	if r.wait > 0 {
+		share = shorter(share, pollGrace)
 	}
 	index := writeIndex{probesLeft: count, renewalsLeft: 3}
 
@@ -104,7 +101,7 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 		}
 		var in *response
 		var failure *Error
-		if limit := shorter(share, time.Until(deadline)); failed.outcome() == NotApplied {
+		if limit := shorter(share, time.Until(deadline)); hasKey && failed.outcome() == NotApplied {
 			in, failure = c.askWithNewIndex(ctx, place, r, limit, &index)
 		} else {
 			in, failure = c.ask(ctx, place, r, limit)
@@ -117,10 +114,24 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 			return nil, failed.endedBy(failure)
 		}
 		failed.add(failure)
-		if !errors.Is(ctx.Err(), context.Canceled) { // that says nothing about the node
+		// A cancellation says nothing about the node, and nor does a deadline that ends a wait.
+		if ctx.Err() == nil || r.wait == 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			place = c.moveOnFrom(place)
 		}
 	}
+}
+
+// shareOf returns the time for one attempt, so that a frozen node leaves time for the others.
+func (c *calls) shareOf(ctx context.Context, timeout time.Duration) time.Duration {
+	shares := len(c.bases)
+	for count := c.endpoints.Count(); shares < count && shares < 3; { // Learned members do not make the shares tiny.
+		shares++
+	}
+	share := timeout / time.Duration(shares)
+	if sooner, has := ctx.Deadline(); has {
+		return shorter(share, longer(time.Until(sooner)/time.Duration(shares), time.Second))
+	}
+	return share
 }
 
 // choose returns the place of the node that responded last, unless a call has failed there since.
@@ -145,7 +156,7 @@ type writeIndex struct {
 func (c *calls) askWithNewIndex(ctx context.Context, place int, r request, limit time.Duration, index *writeIndex) (*response, *Error) {
 	end := time.Now().Add(limit)
 	if seen := c.seen.Load(); index.probesLeft > 0 && (seen == nil || time.Since(seen.at) >= maxIndexAge) {
-		_, failure := c.ask(ctx, place, request{method: http.MethodGet, target: "/v1/access/self"}, limit)
+		_, failure := c.ask(ctx, place, request{method: http.MethodGet, target: "/v1/access/self", pool: r.pool}, limit)
 		if failure != nil && failure.passing {
 			if failure.Code != ErrUnreachable {
 				index.probesLeft--
@@ -174,14 +185,14 @@ func (c *calls) interrupted(caller context.Context, failed *failures) *Error {
 	return failed.canceled(caller.Err())
 }
 
-// ask sends a request once, to one address.
+// ask sends a request once, to one address. The limit does not include r.wait.
 func (c *calls) ask(ctx context.Context, place int, r request, limit time.Duration) (*response, *Error) {
 	if r.grace > 0 {
 		var stop context.CancelFunc
 		ctx, stop = outlast(ctx, r.grace)
 		defer stop()
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, limit+r.wait)
 	defer cancel()
 	base := c.endpoints.Base(place)
 	if address.LeavesPrefix(base, r.target) {
@@ -207,14 +218,14 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 		return nil, notFromANode(in, r)
 	case in.index() < r.atLeast:
 		return nil, nodeIsBehind(r.outcome(false))
-	case r.into != nil && json.Unmarshal(in.body, r.into) != nil:
+	case r.into != nil && !(in.status == http.StatusNoContent && r.mayBeEmpty) && json.Unmarshal(in.body, r.into) != nil:
 		return nil, notFromANode(in, r)
 	}
 	return in, nil
 }
 
 func (c *calls) headersOf(r request) map[string]string {
-	headers := map[string]string{}
+	headers := map[string]string{"X-ClusterKit-Run": r.run}
 	for name, value := range r.header {
 		headers[name] = value
 	}

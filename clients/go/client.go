@@ -30,12 +30,13 @@ type Client struct {
 	home   *calls // to the first address only
 	log    *log.Logger
 	clock  lease.Clock
+	timers *lease.Timers // They use clock.
 	owners followedMap
 
 	clusterWide *known.RecentMap // It maps the path that a call names to the ID of a cluster-wide instance.
 
 	cleanupTimeout time.Duration // for the release of what would expire by itself
-	acquireGrace   time.Duration // An acquisition that is under way outlasts its context by this long.
+	acquireGrace   time.Duration // The acquisition of TryLock outlasts its context by this long.
 
 	mutex         sync.Mutex // guards the rest
 	closing       bool
@@ -56,6 +57,7 @@ func NewClient(config Config) (*Client, error) {
 		home:    calls.first(),
 		log:     or(config.ErrorLog, log.Default()),
 		clock:   lease.Now,
+		timers:  lease.NewSystemTimers(),
 		groups:  map[string]*Group{},
 		workers: map[*Worker]struct{}{},
 
@@ -63,6 +65,7 @@ func NewClient(config Config) (*Client, error) {
 		clusterWide:   known.NewRecentMap(maxClusterWide),
 	}
 	c.owners.client, c.cleanupTimeout, c.acquireGrace = c, time.Second, maxUrgentPause
+	c.owners.changed, c.owners.age.confirmed = newSignal(), newSignal()
 	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale
 	c.owners.lease.IsIgnored = config.AllowStalePrimary
 	return c, nil
@@ -148,7 +151,8 @@ func (c *Client) Close() error {
 		}
 	}
 	c.calls.lifetime.End() // it owns the workers' goroutines, too
-	c.calls.connections.transport.CloseIdleConnections()
+	c.timers.Close()
+	c.calls.connections.closeIdle()
 	for _, worker := range workers {
 		if worker.leaveErr != nil {
 			return worker.leaveErr
@@ -176,6 +180,34 @@ func (c *Client) removeRegistration(r *Registration) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	delete(c.registrations, r)
+}
+
+// sleepUntil waits for a time of the client's clock, so a suspend counts. It returns false if ctx has ended.
+func (c *Client) sleepUntil(ctx context.Context, at time.Duration) bool {
+	timer := c.timers.At(at)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// renewalTime returns when something with this TTL is renewed next. That is after a third of the TTL, or up to a
+// fifth of that period earlier, so that many renewals share one wake-up.
+func renewalTime(last, ttl time.Duration) time.Duration { return (last + ttl/3).Truncate(ttl / 15) }
+
+// A signal wakes one goroutine. It is kept while that goroutine is busy.
+type signal chan struct{}
+
+func newSignal() signal { return make(signal, 1) }
+
+// raise never blocks.
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
 }
 
 // guarded turns the panic of a user's function into an error. A panic with an error of the program's own is how a hook

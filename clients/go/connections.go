@@ -2,6 +2,7 @@ package clusterkit
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -25,6 +26,21 @@ const (
 	maxResponseSize  = 256 << 20 // a transaction may read 128 values of 1 MiB, in Base64
 	largeBody        = 1 << 20
 	indexHeader      = "X-ClusterKit-Index"
+
+	// Many polls can end at the same moment, and each needs its connection again. A node allows this many by default.
+	maxIdleConnections = 1024
+	// This many requests of a limited pool are under way at one node. The others wait within their time limit.
+	maxPooledConnections = 32
+)
+
+// A pool is a set of connections. The periodic requests have limited ones, because thousands can be due at once.
+type pool int
+
+const (
+	generalPool      pool = iota
+	registrationPool      // It is limited.
+	sessionPool           // It is limited. No renewal of a lock waits behind the requests of registrations.
+	poolCount
 )
 
 type request struct {
@@ -41,6 +57,12 @@ type request struct {
 	timeout time.Duration // in place of the client's
 	urgent  bool          // The pauses between its attempts stay short; see maxUrgentPause.
 	grace   time.Duration // An attempt that is under way outlasts the context by this long.
+	wait    time.Duration // The node may hold the response back for this long, which extends the time limits.
+	pool    pool
+
+	isRepeatable bool // This write needs no idempotency key, and so no recent index.
+	mayBeEmpty   bool // The status 204 leaves into as it is.
+	acceptsGzip  bool // Its response may be large.
 }
 
 // outcome is that of a failure of this request.
@@ -82,8 +104,8 @@ func (r *response) index() uint64 { return r.number(indexHeader) }
 // connections sends one request to one node, and keeps the connection for the next one.
 // It follows no redirect and uses no proxy: a token goes only where the program has said.
 type connections struct {
-	access    access
-	transport *http.Transport
+	access     access
+	transports [poolCount]*http.Transport
 }
 
 func newConnections(access access) *connections {
@@ -108,14 +130,27 @@ func newConnections(access access) *connections {
 		}
 		return secured, nil
 	}
-	return &connections{access, &http.Transport{
-		DialContext:           dialer.DialContext,
-		DialTLSContext:        dialTLS,
-		DisableCompression:    true,
-		MaxIdleConnsPerHost:   64,
-		ExpectContinueTimeout: connectTimeout,
-		IdleConnTimeout:       30 * time.Second, // a node closes it after 60 s
-	}}
+	made := &connections{access: access}
+	for kind := range made.transports {
+		made.transports[kind] = &http.Transport{
+			DialContext:           dialer.DialContext,
+			DialTLSContext:        dialTLS,
+			DisableCompression:    true,
+			MaxIdleConnsPerHost:   maxIdleConnections,
+			ExpectContinueTimeout: connectTimeout,
+			IdleConnTimeout:       30 * time.Second, // a node closes it after 60 s
+		}
+		if pool(kind) != generalPool {
+			made.transports[kind].MaxConnsPerHost = maxPooledConnections
+		}
+	}
+	return made
+}
+
+func (c *connections) closeIdle() {
+	for _, transport := range c.transports {
+		transport.CloseIdleConnections()
+	}
 }
 
 // exchange returns any response. Without one, reached says whether the node may have got the request.
@@ -148,19 +183,30 @@ func (c *connections) roundTrip(ctx context.Context, base string, r request) (_ 
 	if err != nil {
 		return nil, false, err
 	}
-	in, err := c.transport.RoundTrip(out)
+	in, err := c.transports[r.pool].RoundTrip(out)
 	if err != nil {
 		return nil, connected.Load(), err
 	}
 	defer in.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(in.Body, maxResponseSize+1))
+	body, err := readBody(in)
 	if err != nil {
 		return nil, true, err
 	}
-	if len(body) > maxResponseSize {
-		return nil, true, fmt.Errorf("the response has more than %d bytes", maxResponseSize)
-	}
 	return &tokenfile.Response{Status: in.StatusCode, Header: in.Header, Body: body}, true, nil
+}
+
+// readBody applies the size limit after decompression.
+func readBody(in *http.Response) (body []byte, err error) {
+	var from io.Reader = in.Body
+	if in.Header.Get("Content-Encoding") == "gzip" {
+		if from, err = gzip.NewReader(from); err != nil {
+			return nil, err
+		}
+	}
+	if body, err = io.ReadAll(io.LimitReader(from, maxResponseSize+1)); len(body) > maxResponseSize {
+		return nil, fmt.Errorf("the response has more than %d bytes", maxResponseSize)
+	}
+	return body, err
 }
 
 func (c *connections) prepare(ctx context.Context, base string, r request) (*http.Request, error) {
@@ -182,6 +228,10 @@ func (c *connections) prepare(ctx context.Context, base string, r request) (*htt
 		if value != "" {
 			out.Header[strings.ToLower(name)] = []string{value}
 		}
+	}
+	out.Header["User-Agent"] = nil // This omits the default, which no node needs.
+	if r.acceptsGzip {
+		out.Header.Set("Accept-Encoding", "gzip")
 	}
 	if r.json != nil {
 		out.Header.Set("Content-Type", "application/json")

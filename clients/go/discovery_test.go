@@ -1,8 +1,14 @@
 package clusterkit
 
 import (
+	"bytes"
+	"compress/gzip"
 	"context"
 	"math"
+	"math/rand"
+	"reflect"
+	"sort"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -234,13 +240,13 @@ func TestAClusterWideInstanceThatANodeMustProbeIsRegisteredOnlyAtTheFirstAddress
 
 // list responds with one instance, and with the index as its cursor.
 func (c call) list(id, cluster, index, age string) {
-	body := `{"instances":[{"id":"` + id + `","tags":["eu"]}],"cursor":"` + index + `"}`
+	body := `{"full":true,"instances":[{"id":"` + id + `","tags":["eu"]}],"cursor":"` + index + `"}`
 	c.respond(200, body, clusterHeader, cluster, indexHeader, index, ageHeader, age)
 }
 
 func expectPoll(t *testing.T, calls <-chan call, since, wait string) call {
 	t.Helper()
-	return expectCall(t, calls, "GET /v1/services/web?passing=true&since="+since+"&tag=eu&wait="+wait)
+	return expectCall(t, calls, "GET /v1/services/web?changes=true&passing=true&since="+since+"&tag=eu&wait="+wait)
 }
 
 func watchingClient(t *testing.T, age string) (*testClient, *ServiceWatch, <-chan call) {
@@ -293,4 +299,129 @@ func TestAServiceWatchKeepsItsListAndAgesInAnOutage(t *testing.T) {
 	poll.list("a", firstGeneration, "10", "20")
 	expectPoll(t, calls, "10", "5000ms")
 	expect.Equal(t, w.Age(), 20*time.Millisecond)
+}
+
+func TestAServiceWatchAppliesChangesAndTakesAnEmptyResponseAsAConfirmation(t *testing.T) {
+	node, calls := scriptedNode(t)
+	c := newTestClient(t, time.Hour, node)
+	var packed bytes.Buffer
+	packer := gzip.NewWriter(&packed)
+	expect.Must(packer.Write([]byte(`{"full":true,"cursor":"7","instances":[{"node":"n","id":"a"},{"node":"n","id":"c"}]}`)))
+	expect.NoError(t, packer.Close())
+	go func() {
+		first := <-calls
+		first.respond(200, packed.String(), "Content-Encoding", first.Header.Get("Accept-Encoding"), ageHeader, "0")
+	}()
+	w := expect.Must(c.WatchService(background, "web", "eu"))
+	known, poll := w.Instances(), expectPoll(t, calls, "7", "5000ms")
+	expect.Equal(t, len(poll.Header), 0)
+	c.pass(5 * time.Second)
+	poll.respond(204, "", ageHeader, "30")
+	poll = expectPoll(t, calls, "7", "5000ms")
+	expect.Equal(t, w.Age(), 30*time.Millisecond)
+	expect.Equal(t, w.Instances(), known)
+	poll.respond(200, `{"cursor":"8","instances":[{"node":"n","id":"b"}],
+		"removed":[{"node":"n","id":"a"},{"node":"other","id":"c"}]}`, ageHeader, "0")
+	next := expect.Must(w.Wait(background, known))
+	expect.Equal(t, []string{next[0].ID, next[1].ID, known[0].ID}, []string{"b", "c", "a"})
+	expectPoll(t, calls, "8", "5000ms")
+}
+
+func numberedInstance(number, variant int) Instance {
+	return Instance{
+		Node: "n" + strconv.Itoa(number%3), ID: strconv.Itoa(number), Port: variant % 2,
+		Tags: []string{strconv.Itoa(variant / 2 % 2)}, Meta: map[string]string{"zone": strconv.Itoa(variant / 4)},
+	}
+}
+
+func TestAnInstanceListAgreesWithAMapWhateverTheProgramDoesToItsCopies(t *testing.T) {
+	random, model := rand.New(rand.NewSource(1)), map[int]int{}
+	expected := func() []Instance {
+		all := []Instance{}
+		for number, variant := range model {
+			all = append(all, numberedInstance(number, variant))
+		}
+		sort.Slice(all, func(a, b int) bool { return all[a].key().compare(all[b].key()) < 0 })
+		return all
+	}
+	list, known := instanceList{}, []Instance{}
+	for round := 0; round < 5000; round++ {
+		before, update := expected(), serviceUpdate{Full: random.Intn(20) == 0}
+		for _, number := range random.Perm(8)[:random.Intn(3)] {
+			model[number] = random.Intn(8)
+			if instance := numberedInstance(number, model[number]); random.Intn(3) == 0 {
+				delete(model, number)
+				update.Removed = append(update.Removed, instance.key())
+			} else {
+				update.Instances = append(update.Instances, instance)
+			}
+		}
+		if update.Full {
+			update.Instances, update.Removed = expected(), nil
+		}
+		random.Shuffle(len(known), reflect.Swapper(known))
+		match := list.match(known)
+		expect.Equal(t, match.isSame(), true)
+		var differs bool
+		list, differs = list.after(update)
+		expect.Equal(t, differs, !reflect.DeepEqual(before, expected()))
+		match = match.follow(list)
+		expect.Equal(t, match.isSame(), !differs)
+		known = match.copyList()
+		expect.Equal(t, known, expected())
+		if len(known) > 2 && random.Intn(4) == 0 {
+			known[0].Tags[0], known[1].Meta["zone"] = "changed", "changed"
+			match = list.match(append(known, known[2]))
+			expect.Equal(t, match.isSame(), false)
+			known = match.copyList()
+			expect.Equal(t, known, expected())
+		}
+	}
+}
+
+func TestAChangeOfALongListAllocatesAsOftenAsThatOfAShortOne(t *testing.T) {
+	allocations := func(count int) float64 {
+		whole := serviceUpdate{Full: true}
+		for number := 0; number < count; number++ {
+			whole.Instances = append(whole.Instances, numberedInstance(number, 0))
+		}
+		list, _ := instanceList{}.after(whole)
+		known := list.match(nil).copyList()
+		return testing.AllocsPerRun(10, func() {
+			next, _ := list.after(serviceUpdate{Instances: []Instance{numberedInstance(5, 1)}})
+			list.match(known).follow(next).copyList()
+		})
+	}
+	expect.Equal(t, allocations(1000), allocations(100))
+}
+
+func TestRegistrationsShareTheirConnectionsAndPassOneThatHangs(t *testing.T) {
+	const count = 4 * maxPooledConnections
+	var holdsReports atomic.Bool
+	reports := make(chan call, count)
+	c := newTestClient(t, time.Hour, fakeNode(t, func(one call) {
+		if holdsReports.Load() && one.Method == "POST" {
+			reports <- one
+		} else {
+			one.confirm(firstGeneration)
+		}
+	}))
+	for number := 0; number < count; number++ {
+		service := Service{Name: "web", ID: strconv.Itoa(number)}
+		expect.Must(c.NewRegistration(background, service, RegistrationOptions{TTL: time.Hour}))
+		c.pass(time.Second)
+	}
+	holdsReports.Store(true)
+	c.pass(20*time.Minute - count*time.Second) // All are due with the first one.
+	expect.Eventually(t, "the pool is in use", func() bool { return len(reports) >= maxPooledConnections })
+	expect.Must(c.Deregister(background, "web", "other")) // Other calls do not wait for the pool.
+	hanging := <-reports
+	connections := map[string]bool{hanging.RemoteAddr: true}
+	for left := count - 1; left > 0; left-- {
+		report := expect.Receive(t, reports)
+		expect.Equal(t, report.Header.Get("Idempotency-Key"), "") // A key would cost a request for the index.
+		connections[report.RemoteAddr] = true
+		report.confirm(firstGeneration)
+	}
+	expect.Equal(t, len(connections), maxPooledConnections)
 }

@@ -10,7 +10,7 @@ import (
 
 // An Election chooses one leader among the programs that campaign on the same key, and publishes the leader's
 // value, such as its address. It is a [Lock] whose key exists only while somebody leads, so use the key for
-// nothing else. Waiting candidates have no order.
+// nothing else. Candidates lead in the order in which they have campaigned, as with [Client.Lock].
 //
 // One Election is one candidate, and may campaign again after each term. A program that only calls
 // [Election.Leader] or [Election.Observe] is not a candidate.
@@ -64,7 +64,8 @@ func (e *Election) Campaign(ctx context.Context, value string) (*Term, error) {
 	if lost != nil {
 		_ = lost.Unlock(ctx) // It only reports the loss.
 	}
-	taker := lockTaker{client: e.client, key: e.key, options: e.options, kind: electionSession, value: []byte(value)}
+	taker := lockTaker{client: e.client, key: e.key, options: e.options, waits: true}
+	taker.kind, taker.value = electionSession, []byte(value)
 	won, err := taker.await(ctx)
 
 	e.mutex.Lock()
@@ -164,21 +165,23 @@ func (e *Election) Observe(ctx context.Context) (*Stream[Leader], error) {
 	return newStream[Leader](ctx, e.client.calls, []Leader{from.last}, from)
 }
 
-// A leaderSource reads the key after each poll of a watch, because a watch does not tell who holds the lock.
+// A leaderSource watches the key. It reads the key after a write, because a watch does not tell who holds the lock.
 type leaderSource struct {
 	key      string
 	watch    watchSource
-	mustRead bool // The watch has advanced, and no read has succeeded since.
+	mustRead bool // The key has changed, and no read has succeeded since.
 	last     Leader
-	position stamp // This is the position of the last read.
+	position stamp // The state in last is at least this new.
 }
 
 func (s *leaderSource) poll(ctx context.Context, c *calls, place int) ([]Leader, bool, *Error) {
-	advanced := s.mustRead
 	if !s.mustRead {
-		var failure *Error
-		if _, advanced, failure = s.watch.poll(ctx, c, place); failure != nil {
+		changes, _, failure := s.watch.poll(ctx, c, place)
+		if len(changes) == 0 {
 			return nil, false, failure
+		}
+		if last := changes[len(changes)-1]; last.Kind == Deleted && last.Version > s.position.version {
+			return s.moveTo(Leader{}, stamp{s.position.cluster, last.Version}), true, nil
 		}
 		s.mustRead = true
 	}
@@ -194,12 +197,16 @@ func (s *leaderSource) poll(ctx context.Context, c *calls, place int) ([]Leader,
 	if !position.mayReplace(s.position) {
 		return nil, false, nodeIsBehind(NoChange)
 	}
-	changed := leader != s.last
-	s.mustRead, s.last, s.position = false, leader, position
-	if !changed {
-		return nil, advanced, nil
+	return s.moveTo(leader, position), true, nil
+}
+
+// moveTo returns the state if it differs from the last one.
+func (s *leaderSource) moveTo(leader Leader, position stamp) (changed []Leader) {
+	if leader != s.last {
+		changed = []Leader{leader}
 	}
-	return []Leader{leader}, true, nil
+	s.mustRead, s.last, s.position = false, leader, position
+	return changed
 }
 
 // Index returns the fencing number of the term. Every later term has a higher one.

@@ -14,7 +14,7 @@ func campaign(t *testing.T, calls <-chan call, session string) call {
 	create := expectCall(t, calls, "POST /v1/sessions")
 	expectText(t, create.body, `"behavior":"delete"`, `"lock_delay":"3600000ms"`)
 	create.respond(200, `{"id":"`+session+`"}`)
-	acquire := expectCall(t, calls, "PUT /v1/kv/job?acquire="+session)
+	acquire := expectCall(t, calls, "PUT /v1/kv/job?acquire="+session+"&wait=5000ms")
 	expect.Equal(t, acquire.body, "me")
 	return acquire
 }
@@ -94,18 +94,19 @@ func TestAnAbandonedCampaignLeavesTheKeyOfAnotherLeader(t *testing.T) {
 	result := inBackground(func() error { return expect.ErrorOf(e.Campaign(ctx, "me")) })
 	campaign(t, calls, "s")
 	cancel()
-	expectCall(t, calls, "GET /v1/kv/job").heldBy("other", "52", firstGeneration)
+	expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=0s").refuse(409, ErrLocked)
 	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
-	expect.Error(t, expect.Receive(t, result), ErrCanceled)
+	expect.Error(t, expect.Receive(t, result), ErrLocked, context.Canceled)
 }
 
-func TestAnAbandonedCampaignAwaitsTheResponseToItsAcquisition(t *testing.T) {
-	c, e, calls := candidate(t)
-	c.acquireGrace = time.Hour
+func TestAnAbandonedCampaignResignsWhatItWasGranted(t *testing.T) {
+	_, e, calls := candidate(t)
 	ctx, cancel := context.WithCancel(background)
 	result := inBackground(func() error { return expect.ErrorOf(e.Campaign(ctx, "me")) })
-	acquire := campaign(t, calls, "s")
+	campaign(t, calls, "s")
 	cancel()
+	acquire := expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=0s")
+	expect.Equal(t, acquire.body, "me")
 	expectNothing(t, calls) // A read could overtake the acquisition, and find no key.
 	acquire.respond(200, "{}", lockIndexHeader, "52")
 	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
@@ -199,4 +200,27 @@ func TestAnObserverGetsEachDifferentStateAndNoFormerLeader(t *testing.T) {
 	trigger().refuse(403, ErrForbidden)
 	expect.Receive(t, leaders.C)
 	expect.Error(t, leaders.Err(), ErrForbidden)
+}
+
+func TestAnObserverReadsOnlyAfterAWriteOfItsKey(t *testing.T) {
+	_, e, calls := candidate(t)
+	poll := func(changes string) {
+		watch := expect.Receive(t, calls)
+		expect.Equal(t, watch.URL.Path+" "+watch.URL.Query().Get("key"), "/v1/watch job")
+		watch.respond(200, `{"changes":[`+changes+`],"cursor":"c"}`)
+	}
+	started := make(chan *Stream[Leader])
+	go func() { started <- expect.Must(e.Observe(background)) }()
+	poll(`{"change":"synced"}`)
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("ann", "7", firstGeneration)
+	leaders := expect.Receive(t, started)
+	expect.Equal(t, expect.Receive(t, leaders.C), Leader{"ann", 7})
+	poll("")
+	poll(`{"change":"deleted","version":6}`) // The read has seen a later state.
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("ann", "7", firstGeneration)
+	poll(`{"change":"deleted","version":8}`)
+	expect.Equal(t, expect.Receive(t, leaders.C), Leader{})
+	poll(`{"change":"set","version":9}`)
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("ann", "7", firstGeneration) // This node is behind.
+	expectCall(t, calls, "GET /v1/kv/job")
 }

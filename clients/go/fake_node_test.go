@@ -90,7 +90,7 @@ func newTestClient(t *testing.T, timeout time.Duration, addresses ...string) *te
 	c := &testClient{logged: make(chan string, 1000)}
 	c.Client = expect.Must(NewClient(Config{Addresses: addresses, Timeout: timeout, ErrorLog: log.New(c, "", 0)}))
 	c.now.Store(time.Hour)
-	c.clock, c.cleanupTimeout = c.now.Load, timeout
+	c.clock, c.timers, c.cleanupTimeout = c.now.Load, lease.NewTimers(c.now.Load), timeout
 	t.Cleanup(func() {
 		c.Close()
 		expect.NoGoroutinesLeft(t)

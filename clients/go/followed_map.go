@@ -113,6 +113,7 @@ type followedMap struct {
 	lease  primary.Lease
 
 	onChange atomic.Pointer[func()] // It must not block.
+	changed  signal                 // It wakes the goroutine that calls the hooks.
 }
 
 // isStale must be called before the map is loaded, because a confirmation says nothing about an earlier map.
@@ -230,7 +231,11 @@ func (f *followedMap) offer(received *clusterMap) {
 		if !f.known.CompareAndSwap(known, received) {
 			continue
 		}
-		if notify := f.onChange.Load(); notify != nil && (known == nil || known.cursor != received.cursor) {
+		if known != nil && known.cursor == received.cursor && known.stamp.cluster == received.stamp.cluster {
+			return
+		}
+		f.changed.raise()
+		if notify := f.onChange.Load(); notify != nil {
 			(*notify)()
 		}
 		return

@@ -31,6 +31,7 @@ type Grant struct {
 	progressAt lease.Time
 	// The renewals take these reasons, of Fail and of an error of Gained.
 	failure, failedStart atomic.Pointer[string]
+	failed               signal // It wakes the renewals.
 
 	leaseEnd lease.Time
 	isLate   bool // its callbacks have outlasted the lease; only for the goroutine of the renewals
@@ -64,6 +65,7 @@ func (g *Grant) Fail(reason string) {
 	if g.Held() {
 		g.failure.CompareAndSwap(nil, shortReason(reason))
 		g.work.Cancel()
+		g.failed.raise()
 	}
 }
 
@@ -88,6 +90,7 @@ func (w *Worker) serve(grant *Grant) {
 	if err != nil {
 		grant.failedStart.Store(shortReason(err.Error()))
 		grant.work.Cancel()
+		grant.failed.raise()
 	}
 	<-grant.work.Done()
 	w.call("Lost", w.options.Lost, grant.lease, grant)

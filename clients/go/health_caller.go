@@ -33,10 +33,11 @@ type wireHealth struct {
 
 func (h *healthCaller) run(ctx context.Context) {
 	problems := problemLogger{log: h.caller.client.log, what: "the health hooks cannot check the quorum"}
+	select {
+	case <-h.caller.hooks.hasHealth:
+	case <-ctx.Done():
+	}
 	for sleep(ctx, quorumPoll) {
-		if len(h.caller.hooks.of(healthChange)) == 0 {
-			continue
-		}
 		if err := h.poll(ctx); ctx.Err() == nil {
 			problems.note(err)
 		}

@@ -134,16 +134,14 @@ func (h *hookCaller) follow(ctx context.Context, problems *problemLogger) error 
 		return err
 	}
 	defer events.Close()
-	clusterCheck := time.NewTicker(time.Second)
-	defer clusterCheck.Stop()
 	for !h.hasOtherCluster() {
 		if err := h.catchUp(ctx); err != nil {
 			return err
 		}
 		problems.note(nil)
+		h.failures.ForgetCopies(h.hasLost)
 		select {
-		case <-clusterCheck.C:
-			h.failures.ForgetCopies(h.hasLost)
+		case <-h.client.owners.changed:
 		case <-h.hooks.added:
 		case event, ok := <-events.C:
 			if !ok {

@@ -122,10 +122,7 @@ func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
 	ck.hooks.mutex.Lock()
 	defer ck.hooks.mutex.Unlock()
 	ck.hooks.beginning = append(ck.hooks.beginning, hook)
-	select {
-	case ck.hooks.added <- struct{}{}:
-	default:
-	}
+	ck.hooks.added.raise()
 }
 
 // DisableProgressReports is for a program whose [ClusterKit.OnPartitionChange] hooks copy no data. The hooks
@@ -208,7 +205,8 @@ type hooks struct {
 	mutex     sync.Mutex
 	byType    map[string][]func(Event) error
 	beginning []func(*PartitionChangeEvent) // have not yet got their events with ReasonStart
-	added     chan struct{}                 // tells that beginning has grown
+	added     signal                        // tells that beginning has grown
+	hasHealth signal                        // tells that there is a health hook
 }
 
 func addHook[Payload any](to *hooks, eventType string, hook func(*Payload)) {
@@ -225,6 +223,9 @@ func addHook[Payload any](to *hooks, eventType string, hook func(*Payload)) {
 		}
 		return err
 	})
+	if eventType == healthChange {
+		to.hasHealth.raise()
+	}
 }
 
 func (h *hooks) of(eventType string) []func(Event) error {

@@ -93,7 +93,7 @@ func New(options Options) (*ClusterKit, error) {
 	if err != nil {
 		return nil, err
 	}
-	ck := &ClusterKit{client: client, hooks: hooks{added: make(chan struct{}, 1)}}
+	ck := &ClusterKit{client: client, hooks: hooks{added: newSignal(), hasHealth: newSignal()}}
 	if ck.callbacks, err = newCallbacks(options, client); err != nil {
 		return nil, err
 	}

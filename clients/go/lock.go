@@ -6,15 +6,15 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 const (
-	defaultLockTTL      = 15 * time.Second
-	lockIndexHeader     = "X-ClusterKit-Lock-Index"
-	lockSessionHeader   = "X-ClusterKit-Lock-Session"
-	untilUnlockedHeader = "X-ClusterKit-Until-Unlocked"
-	maxReleaseWait      = 5 * time.Second // A waiter tries again after this long, in case its node hangs.
+	defaultLockTTL    = 15 * time.Second
+	lockIndexHeader   = "X-ClusterKit-Lock-Index"
+	lockSessionHeader = "X-ClusterKit-Lock-Session"
+	maxLockWait       = 5 * time.Second // A waiter repeats its request after this long, in case its node hangs.
 )
 
 // LockOptions are the settings of a [Lock] or an [Election]. The zero value is valid.
@@ -40,21 +40,21 @@ type Lock struct {
 }
 
 // Lock waits until it has acquired the lock on a key, and returns it. The lock outlives ctx. Lock keeps
-// waiting while the cluster has no quorum or no node responds. Waiters have no order, so one can be overtaken
-// many times.
+// waiting while the cluster has no quorum or no node responds. Waiters get the lock in the order in which
+// they have asked. A change of the cluster's leader may reorder them, and a waiter that is cut off loses its place.
 //
 // When ctx ends, the error matches that of ctx, and also [ErrLocked] if the lock was not free, or else
 // [ErrCanceled]. A permanent error, such as [ErrForbidden], ends the wait at once.
 func (c *Client) Lock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
-	taker := lockTaker{client: c, key: key, options: options}
+	taker := lockTaker{client: c, key: key, options: options, waits: true}
 	return taker.await(ctx)
 }
 
-// TryLock is like [Client.Lock], but does not wait for the lock. It fails with [ErrLocked] if the lock is not
-// free, and like any request if the cluster is unavailable.
+// TryLock is like [Client.Lock], but does not wait for the lock, and takes a free lock even if others are waiting.
+// It fails with [ErrLocked] if the lock is not free, and like any request if the cluster is unavailable.
 func (c *Client) TryLock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
 	taker := lockTaker{client: c, key: key, options: options}
-	defer taker.giveUp()
+	defer taker.endSession()
 	lock, err := taker.try(ctx)
 	if errors.Is(err, ErrLockLost) { // a frozen node has used up the time of the session
 		lock, err = taker.try(ctx)
@@ -92,13 +92,13 @@ func (l *Lock) Unlock(ctx context.Context) error {
 	l.unlock.Do(func() {
 		l.unlockErr = l.Err()
 		l.session.stop(errors.New("it was released"))
-		pending := l.key
+		pending := l.session.releaseStep(l.key)
 		if l.unlockErr == nil {
 			if l.unlockErr = l.release(ctx); isDefinite(l.unlockErr) {
-				pending = ""
+				pending = nil
 			}
 		} else if l.session.kind == lockSession { // The lock delay protects work that is still stopping.
-			pending = ""
+			pending = nil
 		}
 		l.session.end(pending)
 	})
@@ -125,38 +125,44 @@ type lockTaker struct {
 	options LockOptions
 	kind    sessionKind
 	value   []byte // An empty value keeps what the key has.
+	waits   bool   // Its requests wait in the lock's queue, where the session has the place.
 
-	session *session
-	mayHold bool   // An attempt may have acquired the lock.
-	cursor  string // With it, a node that ignores untilUnlockedHeader still waits for a change of the key.
+	session    *session
+	mayHold    bool // An attempt may have acquired the lock.
+	mayBeGiven bool // A waiting request has ended without a result, so the leader may still grant the lock.
+}
+
+func isNotFree(failure *Error) bool {
+	return failure.Code == ErrLocked || failure.Code == ErrLockDelayed
 }
 
 // await tries until it has the lock, ctx ends, or the cluster refuses for a reason that waiting cannot fix.
 func (t *lockTaker) await(ctx context.Context) (*Lock, error) {
-	defer t.giveUp()
 	var refusal *Error // the last one that says who is in the way
 	for {
+		began := time.Now()
 		lock, err := t.try(ctx)
 		failure := details(err)
 		switch {
 		case err == nil:
 			return lock, nil
-		case failure.Code == ErrLocked || failure.Code == ErrLockDelayed:
+		case isNotFree(failure):
 			refusal = failure
-			if err := t.awaitRelease(ctx, failure); err != nil && ctx.Err() == nil {
-				return nil, err
-			}
-		case failure.passing:
+			sleep(ctx, maxUrgentPause-time.Since(began)) // A node can refuse before the wait is over.
+		case failure.passing || failure.Code == "idempotency_expired":
 			refusal = nil
 			sleep(ctx, longer(firstPause, failure.retryAfter))
 		case failure.Code != ErrCanceled:
+			t.endSession()
 			return nil, err
 		}
-		if ctx.Err() != nil && refusal != nil {
-			return nil, newError(ErrLocked, NotApplied, "%s", refusal.Message).with(ctx.Err())
-		} else if ctx.Err() != nil {
-			return nil, newError(ErrCanceled, NotApplied, "%s", failure.Message).with(ctx.Err())
+		if ctx.Err() == nil {
+			continue
 		}
+		if refusal = or(t.endSession(), refusal); refusal != nil {
+			return nil, newError(ErrLocked, NotApplied, "%s", refusal.Message).with(ctx.Err())
+		}
+		return nil, newError(ErrCanceled, NotApplied, "%s", failure.Message).with(ctx.Err())
 	}
 }
 
@@ -176,28 +182,43 @@ func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
 	if t.session.err() != nil { // Its creation took too long. Observers would see a leader that never leads.
 		return nil, t.sessionLost()
 	}
-	// Without the grace, the release could overtake an abandoned acquisition. Deleting the session would
-	// then start the lock delay.
-	r := request{method: http.MethodPut, body: t.value, urgent: true, grace: t.client.acquireGrace}
-	in, err := t.client.sendForKey(ctx, r, t.key, url.Values{"acquire": {t.session.id}})
+	in, err := t.acquire(ctx)
 	if failure := details(err); failure.Code == "no_session" {
 		t.session.stop(err)
+		return nil, t.sessionLost()
 	} else if err != nil {
-		t.mayHold = t.mayHold || failure.Outcome == Unknown
+		if failure.Outcome == Unknown {
+			t.mayHold, t.mayBeGiven = true, t.waits
+		}
 		return nil, err
 	}
+	t.mayHold, t.mayBeGiven = true, false
 	if t.session.err() != nil {
-		t.mayHold = true
 		return nil, t.sessionLost()
 	}
 	if ctx.Err() != nil {
-		t.mayHold = true
 		return nil, newError(ErrCanceled, Unknown, "%v", ctx.Err()).with(ctx.Err())
 	}
 	lock := &Lock{key: t.key, index: in.number(lockIndexHeader), session: t.session}
 	t.session.lock.Store(lock.index)
 	t.session = nil
 	return lock, nil
+}
+
+func (t *lockTaker) acquire(ctx context.Context) (*response, error) {
+	r, query := request{method: http.MethodPut, body: t.value, urgent: true}, url.Values{"acquire": {t.session.id}}
+	if t.waits {
+		r.wait = shorter(t.session.ttl, maxLockWait)
+		if deadline, has := ctx.Deadline(); has {
+			r.wait = shorter(r.wait, longer(time.Until(deadline), time.Millisecond))
+		}
+		query.Set("wait", durationText(r.wait))
+	} else {
+		// Without the grace, the release could overtake an abandoned acquisition. Deleting the session would
+		// then start the lock delay.
+		r.grace = t.client.acquireGrace
+	}
+	return t.client.sendForKey(ctx, r, t.key, query)
 }
 
 // sessionLost returns a failure that the next attempt overcomes with a new session.
@@ -207,51 +228,19 @@ func (t *lockTaker) sessionLost() *Error {
 	return failure
 }
 
-// awaitRelease returns when another attempt makes sense. Its errors are those that waiting cannot fix.
-func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
-	calls := t.client.calls
-	ctx, leave, ok := calls.lifetime.Enter(ctx)
-	if !ok {
-		return closedError(NotApplied)
-	}
-	defer leave()
-	if refusal.Code == ErrLockDelayed {
-		sleep(ctx, longer(refusal.retryAfter, firstPause))
+// endSession frees what no Lock has taken over. It returns a refusal if it has learned that the lock is not free.
+func (t *lockTaker) endSession() *Error {
+	if t.session == nil {
 		return nil
 	}
-	wait, place := shorter(t.session.ttl, maxReleaseWait), calls.choose()
-	query := url.Values{"key": {t.key}, "wait": {durationText(wait)}}
-	if t.cursor != "" {
-		query.Set("cursor", t.cursor)
+	var release releaseStep
+	var refusal atomic.Pointer[Error] // The step may outlast this call.
+	if t.mayBeGiven {
+		release = t.session.withdrawalStep(t.key, t.value, refusal.Store)
+	} else if t.mayHold {
+		release = t.session.releaseStep(t.key)
 	}
-	var page struct{ Cursor string }
-	poll := request{method: http.MethodGet, target: withQuery("/v1/watch", query), into: &page}
-	poll.header = map[string]string{untilUnlockedHeader: "true"}
-	_, failure := calls.ask(ctx, place, poll, wait+pollGrace)
-	switch {
-	case failure == nil:
-		t.cursor = page.Cursor
-	case !failure.passing:
-		return failure
-	case ctx.Err() == nil:
-		calls.moveOnFrom(place)
-		sleep(ctx, longer(failure.retryAfter, maxUrgentPause))
-	}
-	return nil
-}
-
-func (t *lockTaker) endSession() {
-	key := ""
-	if t.mayHold {
-		key = t.key
-	}
-	t.session.end(key)
-	t.session, t.mayHold = nil, false
-}
-
-// giveUp frees what no Lock has taken over.
-func (t *lockTaker) giveUp() {
-	if t.session != nil {
-		t.endSession()
-	}
+	t.session.end(release)
+	t.session, t.mayHold, t.mayBeGiven = nil, false, false
+	return refusal.Load()
 }

@@ -2,7 +2,7 @@ package clusterkit
 
 import (
 	"context"
-	"strings"
+	"errors"
 	"testing"
 	"time"
 
@@ -45,7 +45,7 @@ func TestUnlockOfALostLockKeepsTheLockDelayAndRetriesTheDeletionOfTheSession(t *
 	acquired := make(chan *Lock)
 	go func() { acquired <- expect.Must(c.Lock(background, "job", LockOptions{TTL: time.Hour})) }()
 	expectCall(t, calls, "POST /v1/sessions").respond(200, `{"id":"s"}`)
-	expectCall(t, calls, "PUT /v1/kv/job?acquire=s").respond(200, "{}", lockIndexHeader, "52")
+	expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=5000ms").respond(200, "{}", lockIndexHeader, "52")
 	lock := expect.Receive(t, acquired)
 	c.pass(time.Hour)
 
@@ -113,18 +113,84 @@ func TestLockWaitsLongerThanTheClientsTimeoutForAMajority(t *testing.T) {
 	expect.Error(t, expect.Receive(t, result), ErrCanceled, context.Canceled)
 }
 
+// waitingLock returns the result of a call of Lock, its first waiting request, and the later requests.
+func waitingLock(t *testing.T, ctx context.Context) (*testClient, <-chan error, call, <-chan call) {
+	c, _, calls := candidate(t)
+	result := inBackground(func() error { return expect.ErrorOf(c.Lock(ctx, "job", LockOptions{})) })
+	expectCall(t, calls, "POST /v1/sessions").respond(200, `{"id":"s"}`)
+	return c, result, expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=5000ms"), calls
+}
+
 func TestLockReleasesWhatItMayHaveGotWhenItGivesUp(t *testing.T) {
+	ctx, cancel := context.WithCancel(background)
+	_, result, waiting, calls := waitingLock(t, ctx)
+	cancel()
+	expect.Receive(t, waiting.Context().Done())
+	for _, target := range []string{"PUT /v1/kv/job?acquire=s&wait=0s", "PUT /v1/kv/job?release=s", "DELETE /v1/sessions/s"} {
+		expectCall(t, calls, target).respond(200, "{}")
+	}
+	err := expect.Receive(t, result)
+	expect.Error(t, err, ErrCanceled, context.Canceled)
+	expect.Equal(t, errors.Is(err, ErrLocked), false)
+}
+
+func TestLockSaysThatTheLockWasNotFreeWhenItsFirstRequestIsCanceled(t *testing.T) {
+	ctx, cancel := context.WithCancel(background)
+	_, result, _, calls := waitingLock(t, ctx)
+	cancel()
+	expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=0s").refuse(409, ErrLockDelayed)
+	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
+	expect.Error(t, expect.Receive(t, result), ErrLocked, context.Canceled)
+}
+
+func TestAWaiterKeepsItsSessionUntilThatEnds(t *testing.T) {
+	_, result, waiting, calls := waitingLock(t, background)
+	for _, code := range []Code{ErrLocked, ErrLockDelayed, "idempotency_expired"} {
+		// A prompt idempotency_expired is first repeated with the same key and a newer index.
+		for key := waiting.Header.Get("Idempotency-Key"); waiting.Header.Get("Idempotency-Key") == key; {
+			waiting.refuse(409, code, "Retry-After", "3600")
+			waiting = expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=5000ms")
+		}
+	}
+	waiting.refuse(409, ErrNoSession)
+	expectCall(t, calls, "DELETE /v1/sessions/s").refuse(404, ErrNotFound)
+	expectCall(t, calls, "POST /v1/sessions").respond(200, `{"id":"next"}`)
+	expectCall(t, calls, "PUT /v1/kv/job?acquire=next&wait=5000ms").respond(200, "{}", lockIndexHeader, "52")
+	expect.NoError(t, expect.Receive(t, result))
+}
+
+func TestAWaitOutlastsTheClientsTimeoutAndEndsWithTheClient(t *testing.T) {
 	node, calls := scriptedNode(t)
 	c := newTestClient(t, time.Hour, node)
+	r := request{method: "GET", target: "/", timeout: time.Millisecond, wait: time.Hour}
+	result := inBackground(func() error { return expect.ErrorOf(c.calls.send(background, r)) })
+	waiting := expect.Receive(t, calls)
+	expectNothing(t, result)
+	expectNothing(t, waiting.Context().Done())
+	c.Close()
+	expect.Error(t, expect.Receive(t, result), ErrClosed)
+}
+
+func TestADeadlineThatEndsAWaitDoesNotCountAgainstTheNode(t *testing.T) {
+	node, _ := scriptedNode(t)
+	c := newTestClient(t, time.Hour, node, closedPort())
+	ctx, cancel := context.WithTimeout(background, 20*time.Millisecond)
+	defer cancel()
+	expect.Error(t, expect.ErrorOf(c.calls.send(ctx, request{method: "GET", target: "/", wait: time.Hour})), ErrCanceled)
+	expect.Equal(t, c.calls.choose(), 0)
+}
+
+func TestTryLockDoesNotWaitAndAwaitsTheResponseToAnAbandonedAcquisition(t *testing.T) {
+	c, _, calls := candidate(t)
+	c.acquireGrace = time.Hour
 	ctx, cancel := context.WithCancel(background)
-	result := inBackground(func() error { return expect.ErrorOf(c.Lock(ctx, "job", LockOptions{})) })
-	expect.Receive(t, calls).respond(200, `{"id":"s"}`)
-	expect.Equal(t, strings.HasSuffix(expect.Receive(t, calls).RequestURI, "?acquire=s"), true)
+	result := inBackground(func() error { return expect.ErrorOf(c.TryLock(ctx, "job", LockOptions{})) })
+	expectCall(t, calls, "POST /v1/sessions").respond(200, `{"id":"s"}`)
+	acquire := expectCall(t, calls, "PUT /v1/kv/job?acquire=s")
 	cancel()
-	for _, target := range []string{"/v1/kv/job?release=s", "/v1/sessions/s"} {
-		cleanup := expect.Receive(t, calls)
-		expect.Equal(t, cleanup.RequestURI, target)
-		cleanup.respond(200, "{}")
-	}
+	expectNothing(t, calls) // The release could overtake the acquisition.
+	acquire.respond(200, "{}", lockIndexHeader, "52")
+	expectCall(t, calls, "PUT /v1/kv/job?release=s").respond(200, "{}")
+	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
 	expect.Error(t, expect.Receive(t, result), context.Canceled)
 }

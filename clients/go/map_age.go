@@ -25,6 +25,7 @@ type mapAge struct {
 
 	confirming sync.Mutex
 	staleAt    lease.Time
+	confirmed  signal // It follows each change of staleAt.
 }
 
 func checkMaxAge(config Config) error {
@@ -51,6 +52,7 @@ func (a *mapAge) confirm(sentAt time.Duration, in *response) bool {
 	a.confirming.Lock()
 	defer a.confirming.Unlock()
 	a.staleAt.Store(longer(a.staleAt.Load(), sentAt-age+a.limit))
+	a.confirmed.raise()
 	return age <= a.limit/2
 }
 
@@ -79,16 +81,19 @@ func (a *mapAge) grace(now lease.Clock) time.Duration {
 // notify calls Config.OnStale. It has its own goroutine, so that a request which hangs does not delay the call.
 func (f *followedMap) notify(ctx context.Context) {
 	for reportedStale := false; ctx.Err() == nil; {
-		left := f.age.staleAt.Load() - f.client.clock()
-		if stale := left <= 0; stale != reportedStale {
+		staleAt := f.age.staleAt.Load()
+		if stale := f.client.clock() >= staleAt; stale != reportedStale {
 			reportedStale = stale
 			if err := guarded(func() error { f.age.onStale(stale); return nil }); err != nil {
 				f.client.log.Printf("clusterkit: OnStale: %v", err)
 			}
 		} else if stale {
-			sleep(ctx, lease.MaxSleep)
+			select {
+			case <-f.age.confirmed:
+			case <-ctx.Done():
+			}
 		} else {
-			sleep(ctx, shorter(left, lease.MaxSleep))
+			f.client.sleepUntil(ctx, staleAt)
 		}
 	}
 }

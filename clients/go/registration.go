@@ -9,8 +9,6 @@ import (
 	"net/url"
 	"sync/atomic"
 	"time"
-
-	"clusterkit/internal/lease"
 )
 
 const (
@@ -35,7 +33,8 @@ type RegistrationOptions struct {
 
 // A Registration keeps a service instance registered until it is closed. A goroutine reports the program's
 // health, and registers the instance again if the node has lost it, the node was replaced, or the cluster was
-// restored. It retries every failure.
+// restored. It retries every failure. The registrations of a client share one timer, and up to 32 connections to
+// each node.
 type Registration struct {
 	client   *Client
 	instance instanceRef
@@ -157,11 +156,9 @@ func (r *Registration) Close() error {
 
 // run reports until open ends, and then deregisters. clientCtx ends with the client.
 func (r *Registration) run(clientCtx, open context.Context, due time.Duration) {
-	for open.Err() == nil {
+	for r.client.sleepUntil(open, due) {
 		began := r.client.clock()
-		if began < due {
-			sleep(open, shorter(due-began, lease.MaxSleep)) // Timers do not count a suspend.
-		} else if now, ok := r.nextHealth(open); ok {
+		if now, ok := r.nextHealth(open); ok {
 			if err := r.update(clientCtx, open, now); open.Err() == nil {
 				due = r.record(began, err)
 			}
@@ -186,7 +183,7 @@ func (r *Registration) record(began time.Duration, err error) time.Duration {
 		if r.isLost {
 			return began
 		}
-		return began + r.options.TTL/3
+		return renewalTime(began, r.options.TTL)
 	}
 	r.problem.Store(details(err))
 	return r.client.clock() + shorter(r.options.TTL/3, maxReportPause)
@@ -211,7 +208,7 @@ func (r *Registration) update(clientCtx, open context.Context, now health) error
 
 func (r *Registration) register(ctx context.Context, status Status, put request) error {
 	var registered struct{ Node string }
-	put.json, put.into, put.run = r.bodies[status], &registered, r.runName
+	put.json, put.into, put.run, put.pool = r.bodies[status], &registered, r.runName, registrationPool
 	in, err := r.client.register(ctx, r.instance, put)
 	if err == nil {
 		r.node, r.cluster, r.isLost = registered.Node, in.header.Get(clusterHeader), false
@@ -223,7 +220,7 @@ func (r *Registration) register(ctx context.Context, status Status, put request)
 // definition. The code "unavailable" means that the instance's node is down, so a node with another ID may
 // have replaced it at the first address.
 func (r *Registration) report(ctx context.Context, now health) error {
-	post := request{method: http.MethodPost, target: reportRoutes[now.status]}
+	post := request{method: http.MethodPost, target: reportRoutes[now.status], isRepeatable: true}
 	in, err := r.send(ctx, post, url.Values{"check": {r.checkID}, "note": {now.note}})
 	isOrphan := !r.instance.clusterWide && errors.Is(err, Code("unavailable"))
 	r.isLost = isOrphan || errors.Is(err, ErrNotFound) || err == nil && in.header.Get(clusterHeader) != r.cluster
@@ -242,7 +239,7 @@ func (r *Registration) send(ctx context.Context, out request, query url.Values) 
 	if !r.instance.clusterWide {
 		query.Set("node", r.node)
 	}
-	out.timeout, out.run = r.timeout(), r.runName
+	out.timeout, out.run, out.pool = r.timeout(), r.runName, registrationPool
 	return r.client.sendForInstance(ctx, r.instance, out, query)
 }
 

@@ -11,22 +11,50 @@ import (
 	"time"
 )
 
-// end stops the renewals, releases the lock on key unless key is empty, and then deletes the session. It
-// waits for that only briefly. The attempts continue until the cluster has decided or the client is closed.
-func (s *session) end(key string) {
+// A releaseStep makes sure that a session does not hold a lock. It returns when that is decided, or ctx has ended.
+type releaseStep func(ctx context.Context)
+
+// cleanupRequestTimeout is shared by up to three addresses, so a frozen node costs little.
+func (s *session) cleanupRequestTimeout() time.Duration { return 3 * s.client.cleanupTimeout }
+
+func (s *session) releaseStep(key string) releaseStep {
+	return func(ctx context.Context) {
+		s.retryUntilDefinite(ctx, "the lock on "+key+" was not released", func() error {
+			return s.release(ctx, key, s.cleanupRequestTimeout())
+		})
+	}
+}
+
+// withdrawalStep is the releaseStep after an abandoned wait. A request that does not wait replaces the abandoned one,
+// so no grant can follow its response. If the lock is not free, onRefusal gets that response.
+func (s *session) withdrawalStep(key string, value []byte, onRefusal func(*Error)) releaseStep {
+	return func(ctx context.Context) {
+		var err error
+		s.retryUntilDefinite(ctx, "the wait for the lock on "+key+" was not ended", func() error {
+			r := request{method: http.MethodPut, body: value, timeout: s.cleanupRequestTimeout(), urgent: true}
+			_, err = s.client.sendForKey(ctx, r, key, url.Values{"acquire": {s.id}, "wait": {"0s"}})
+			return err
+		})
+		if failure := details(err); isNotFree(failure) {
+			onRefusal(failure)
+		} else if failure.Code != ErrNoSession {
+			s.releaseStep(key)(ctx)
+		}
+	}
+}
+
+// end stops the renewals, runs release unless that is nil, and then deletes the session. It waits for that only
+// briefly. The attempts continue until the cluster has decided or the client is closed.
+func (s *session) end(release releaseStep) {
 	s.term.Cancel()
 	done := make(chan struct{})
 	started := s.client.calls.lifetime.Spawn(context.Background(), func(ctx context.Context) {
 		defer close(done)
-		// Up to three addresses share this timeout, so a frozen node costs little.
-		timeout := 3 * s.client.cleanupTimeout
-		if key != "" { // Deleting a session that still holds the lock would start the lock delay.
-			s.retryUntilDefinite(ctx, "the lock on "+key+" was not released", func() error {
-				return s.release(ctx, key, timeout)
-			})
+		if release != nil { // Deleting a session that still holds the lock would start the lock delay.
+			release(ctx)
 		}
 		s.retryUntilDefinite(ctx, "the session "+s.id+" was not deleted", func() error {
-			r := request{method: http.MethodDelete, target: s.path(), timeout: timeout, urgent: true}
+			r := request{method: http.MethodDelete, target: s.path(), timeout: s.cleanupRequestTimeout(), urgent: true}
 			_, err := s.client.calls.send(ctx, r)
 			return err
 		})

@@ -42,6 +42,7 @@ type renewals struct {
 	waiting, urgent lane
 	exchanges       chan exchange
 	ended           chan string // partitions whose callbacks have ended
+	grantFailed     signal
 
 	hasJoined     bool
 	mayHaveJoined bool
@@ -55,18 +56,23 @@ func newRenewals(w *Worker) *renewals {
 	rules.FollowsCount = w.options.Partitions == 0
 	return &renewals{
 		Worker: w, calls: w.client.calls.apart(), clock: w.client.clock, runName: randomHex(16), makesGroup: true,
-		rules: rules, exchanges: make(chan exchange, 2), ended: make(chan string),
+		rules: rules, exchanges: make(chan exchange, 2), ended: make(chan string), grantFailed: newSignal(),
 	}
 }
 
 // run returns after the leave.
 func (r *renewals) run() error {
 	defer r.calls.lifetime.End()
-	for leave := r.leave.Done(); r.advance(); {
+	for leave := r.leave.Done(); ; {
+		now := r.clock()
+		if !r.advance(now) {
+			return r.sendLeave()
+		}
 		r.sendWhatIsDue()
-		timer := time.NewTimer(r.sleepTime())
+		timer := r.client.timers.At(r.wakeTime(now))
 		select {
 		case <-timer.C:
+		case <-r.grantFailed:
 		case <-leave:
 			leave = nil
 			r.rules.Leave()
@@ -77,12 +83,10 @@ func (r *renewals) run() error {
 		}
 		timer.Stop()
 	}
-	return r.sendLeave()
 }
 
 // advance returns false when the worker leaves, and all work has ended.
-func (r *renewals) advance() bool {
-	now := r.clock()
+func (r *renewals) advance(now time.Duration) bool {
 	if now >= r.rules.StopsAt() {
 		lost := newError(ErrLeaseLost, NoChange, "the lease was not renewed in time")
 		if problem := r.problem.Load(); problem != nil {
@@ -137,7 +141,7 @@ func (r *renewals) passOnLease(now time.Duration) {
 
 func (r *renewals) start(granted lease.Grant) {
 	grant := &Grant{Group: r.group, Partition: granted.Partition, Epoch: granted.Epoch, ordered: make(chan struct{})}
-	grant.PartitionCount, grant.clock = r.rules.PartitionCount(), r.clock
+	grant.PartitionCount, grant.clock, grant.failed = r.rules.PartitionCount(), r.clock, r.grantFailed
 	grant.Progress()
 	grant.leaseEnd.Store(r.rules.LeaseEnd())
 	grant.work = lease.NewContext(r.clock, func() time.Duration { return grant.leaseEnd.Load() - r.options.StopTime })
@@ -168,15 +172,22 @@ func (r *renewals) takeEnded(partition string) {
 	}
 }
 
-func (r *renewals) sleepTime() time.Duration {
-	now := r.clock()
-	until := shorter(shorter(r.waiting.freeAt, r.rules.StopsAt()), now+lease.MaxSleep)
-	for _, at := range []time.Duration{r.urgent.freeAt, r.rules.LeaseEnd()} {
+// wakeTime returns when time alone requires the next turn, after a turn that has advanced to now.
+func (r *renewals) wakeTime(now time.Duration) time.Duration {
+	next := shorter(r.waiting.freeAt, r.rules.NextAdvance(now))
+	consider := func(at time.Duration) {
 		if at > now {
-			until = shorter(until, at)
+			next = shorter(next, at)
 		}
 	}
-	return until - now
+	consider(r.urgent.freeAt)
+	for _, grant := range r.grants {
+		consider(grant.leaseEnd.Load())
+		if timeout := r.options.ProgressTimeout; timeout > 0 {
+			consider(grant.progressAt.Load() + timeout)
+		}
+	}
+	return next
 }
 
 func (r *renewals) sendWhatIsDue() {

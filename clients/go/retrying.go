@@ -65,7 +65,7 @@ func parseRefusal(in *response, r request) *Error {
 		refusal.passing = refusal.Code == "gone" // this node was removed
 	}
 	// The header of a 503 is for this node only, and the next attempt goes to another one.
-	if in.status == http.StatusTooManyRequests || refusal.Code == ErrLockDelayed {
+	if in.status == http.StatusTooManyRequests {
 		refusal.retryAfter = time.Duration(in.number("Retry-After")) * time.Second
 	}
 	return refusal

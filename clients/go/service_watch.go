@@ -5,7 +5,6 @@ import (
 	"math"
 	"net/http"
 	"net/url"
-	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,9 +14,10 @@ import (
 // current.
 const maxServiceLag = 2 * time.Second
 
-// A ServiceWatch has the passing instances of a service, which a goroutine keeps up to date. The list never
-// goes back to an older state, except that it follows a restore of the cluster. In an outage, the watch keeps
-// the last list and retries; [ServiceWatch.Age] and [ServiceWatch.Problem] show that.
+// A ServiceWatch has the passing instances of a service, which a goroutine keeps up to date. After the first
+// list, nodes send only its changes. The list never goes back to an older state, except that it follows a restore
+// of the cluster. In an outage, the watch keeps the last list and retries; [ServiceWatch.Age] and
+// [ServiceWatch.Problem] show that.
 type ServiceWatch struct {
 	client *Client
 	name   string
@@ -32,15 +32,10 @@ type ServiceWatch struct {
 	cursor   string
 
 	mutex       sync.Mutex    // It guards the rest.
-	instances   []Instance    // The list is replaced as a whole, and never changed.
+	instances   instanceList  // Only the polling goroutine replaces it.
 	changed     chan struct{} // It is closed when instances is replaced.
 	isConfirmed bool
 	confirmedAt time.Duration // This is a time of the client's clock.
-}
-
-type servicePage struct {
-	Instances []Instance
-	Cursor    string
 }
 
 // WatchService reads the passing instances of a service that have all of these tags, and follows them at any
@@ -52,14 +47,14 @@ func (c *Client) WatchService(ctx context.Context, name string, tags ...string) 
 	}
 	w := &ServiceWatch{client: c, name: name, tags: append([]string{}, tags...)}
 	w.done, w.changed = make(chan struct{}), make(chan struct{})
-	var page servicePage
+	var update serviceUpdate
 	sentAt := c.clock()
-	in, err := c.calls.send(ctx, w.request(0, &page))
+	in, err := c.calls.send(ctx, w.request(0, &update))
 	if err != nil {
 		return nil, err
 	}
 	w.position = in.stamp()
-	w.problem.Store(w.take(in, page, sentAt))
+	w.problem.Store(w.take(in, update, sentAt))
 
 	ctx, w.cancel = context.WithCancel(ctx)
 	started := c.calls.lifetime.Spawn(ctx, func(running context.Context) {
@@ -79,18 +74,20 @@ func (c *Client) WatchService(ctx context.Context, name string, tags ...string) 
 // last list after the watch has ended.
 func (w *ServiceWatch) Instances() []Instance {
 	instances, _ := w.current()
-	return cloneInstances(instances)
+	return instances.match(nil).copyList()
 }
 
 // Wait returns a copy of the list as soon as it differs from known, which is usually the previous result of
 // Wait or Instances. The order of known does not matter. Wait keeps waiting through outages. It fails with
 // [ErrCanceled] when ctx or the watch ends, and with [ErrClosed] when the client is closed.
+//
+// The result is a new slice that shares nothing with the watch, so the program may sort, filter or change it. An
+// instance that is unchanged shares its Tags and Meta with the one in known. [ServiceWatch.Instances] copies those
+// too, which costs several times as much.
 func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, error) {
-	for {
-		instances, changed := w.current()
-		if !sameInstances(instances, known) {
-			return cloneInstances(instances), nil
-		}
+	instances, changed := w.current()
+	match := instances.match(known)
+	for match.isSame() {
 		select {
 		case <-changed:
 		case <-w.done:
@@ -98,7 +95,10 @@ func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, 
 		case <-ctx.Done():
 			return nil, newError(ErrCanceled, NoChange, "%v", ctx.Err()).with(ctx.Err())
 		}
+		instances, changed = w.current()
+		match = match.follow(instances)
 	}
+	return match.copyList(), nil
 }
 
 // Age returns the time since a quorum last confirmed the list. In a healthy cluster it reaches a little over
@@ -123,19 +123,22 @@ func (w *ServiceWatch) Close() {
 	<-w.done
 }
 
-func (w *ServiceWatch) current() ([]Instance, <-chan struct{}) {
+func (w *ServiceWatch) current() (instanceList, <-chan struct{}) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return w.instances, w.changed
 }
 
-func (w *ServiceWatch) request(wait time.Duration, page *servicePage) request {
-	query := url.Values{"passing": {"true"}, "tag": w.tags}
+func (w *ServiceWatch) request(wait time.Duration, update *serviceUpdate) request {
+	query := url.Values{"changes": {"true"}, "passing": {"true"}, "tag": w.tags}
 	if w.cursor != "" {
 		query.Set("since", w.cursor)
 		query.Set("wait", durationText(wait))
 	}
-	return request{method: http.MethodGet, target: withQuery("/v1/services/"+segment(w.name), query), into: page}
+	r := request{method: http.MethodGet, target: withQuery("/v1/services/"+segment(w.name), query), into: update}
+	r.mayBeEmpty = w.cursor != ""
+	r.acceptsGzip = wait == 0 // The first response has the whole list, and one after a failure may have it.
+	return r
 }
 
 func (w *ServiceWatch) follow(ctx context.Context) {
@@ -144,15 +147,15 @@ func (w *ServiceWatch) follow(ctx context.Context) {
 		if w.Problem() != nil { // A poll that waits would hide the end of the outage.
 			wait = 0
 		}
-		var page servicePage
+		var update serviceUpdate
 		cursor, sentAt := w.cursor, w.client.clock()
-		in, failure := w.client.calls.ask(ctx, turn.choose(), w.request(wait, &page), wait+mapGrace)
+		in, failure := w.client.calls.ask(ctx, turn.choose(), w.request(wait, &update), wait+mapGrace)
 		if ctx.Err() != nil {
 			return
 		}
 		now := w.client.clock()
 		if failure == nil { // A later response has been delayed, for example because this program was paused.
-			failure = w.take(in, page, shorter(now, sentAt+wait))
+			failure = w.take(in, update, shorter(now, sentAt+wait))
 		}
 		w.problem.Store(failure)
 		switch {
@@ -171,18 +174,19 @@ func (w *ServiceWatch) follow(ctx context.Context) {
 
 // take applies a response that the node has made at the time madeAt. It fails if another node should be
 // asked.
-func (w *ServiceWatch) take(in *response, page servicePage, madeAt time.Duration) *Error {
+func (w *ServiceWatch) take(in *response, update serviceUpdate, madeAt time.Duration) *Error {
 	if !in.stamp().mayReplace(w.position) {
 		return nodeIsBehind(NoChange)
 	}
-	w.position, w.cursor = in.stamp(), page.Cursor
+	w.position, w.cursor = in.stamp(), or(update.Cursor, w.cursor) // The update is empty if nothing has changed.
+	instances, differs := w.instances.after(update)
 	age, isKnown := in.age()
 
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if !sameInstances(w.instances, page.Instances) {
+	if differs {
 		close(w.changed)
-		w.instances, w.changed = page.Instances, make(chan struct{})
+		w.instances, w.changed = instances, make(chan struct{})
 	}
 	if isKnown && (!w.isConfirmed || madeAt-age > w.confirmedAt) {
 		w.isConfirmed, w.confirmedAt = true, madeAt-age
@@ -193,33 +197,4 @@ func (w *ServiceWatch) take(in *response, page servicePage, madeAt time.Duration
 		return stale
 	}
 	return nil
-}
-
-func (i Instance) clone() Instance {
-	meta := make(map[string]string, len(i.Meta))
-	for name, value := range i.Meta {
-		meta[name] = value
-	}
-	i.Tags, i.Meta = append([]string{}, i.Tags...), meta
-	return i
-}
-
-func cloneInstances(instances []Instance) []Instance {
-	copies := make([]Instance, len(instances))
-	for i, instance := range instances {
-		copies[i] = instance.clone()
-	}
-	return copies
-}
-
-// sameInstances ignores the order, and the difference between nil and empty.
-func sameInstances(a, b []Instance) bool {
-	byKey := func(instances []Instance) map[[2]string]Instance {
-		all := make(map[[2]string]Instance, len(instances))
-		for _, instance := range instances {
-			all[[2]string{instance.Node, instance.ID}] = instance.clone()
-		}
-		return all
-	}
-	return len(a) == len(b) && reflect.DeepEqual(byKey(a), byKey(b))
 }

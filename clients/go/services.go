@@ -148,7 +148,7 @@ func (c *Client) Report(ctx context.Context, name, id string, status Status, not
 	if !ok {
 		return newError(ErrInvalid, NotApplied, "status %q: expected passing, warning or critical", status)
 	}
-	r := request{method: http.MethodPost, target: route}
+	r := request{method: http.MethodPost, target: route, isRepeatable: true}
 	_, err := c.sendForInstance(ctx, c.knownInstance(name, id), r, url.Values{"note": {note}})
 	return err
 }
@@ -171,7 +171,8 @@ func (c *Client) find(ctx context.Context, name string, tags []string, passing b
 	}
 	var found struct{ Instances []Instance }
 	query := url.Values{"passing": {strconv.FormatBool(passing)}, "tag": tags}
-	_, err := c.calls.get(ctx, withQuery("/v1/services/"+segment(name), query), &found)
+	target := withQuery("/v1/services/"+segment(name), query)
+	_, err := c.calls.send(ctx, request{method: http.MethodGet, target: target, into: &found, acceptsGzip: true})
 	return found.Instances, err
 }
 

@@ -71,9 +71,10 @@ func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessi
 
 func (s *session) endsAt() time.Duration { return s.renewed.Load() + s.ttl*2/3 }
 
+// watch ends the term for the goroutines that wait for its end.
 func (s *session) watch(ctx context.Context) {
 	for s.term.Err() == nil {
-		timer := time.NewTimer(shorter(s.endsAt()-s.client.clock(), lease.MaxSleep))
+		timer := s.client.timers.At(s.endsAt())
 		select {
 		case <-timer.C:
 		case <-s.term.Done():
@@ -85,11 +86,9 @@ func (s *session) watch(ctx context.Context) {
 }
 
 func (s *session) keep(ctx context.Context) {
-	for ctx.Err() == nil {
+	for s.client.sleepUntil(ctx, renewalTime(s.renewed.Load(), s.ttl)) {
 		now := s.client.clock()
-		if left := s.renewed.Load() + s.ttl/3 - now; left > 0 {
-			sleep(ctx, shorter(left, lease.MaxSleep))
-		} else if err := s.renew(ctx, longer(s.endsAt()-now, time.Millisecond)); err == nil {
+		if err := s.renew(ctx, longer(s.endsAt()-now, time.Millisecond)); err == nil {
 			s.renewed.Store(now)
 		} else if failure := details(err); failure.passing { // until the term ends
 			s.reason.Store(&err)
@@ -104,6 +103,7 @@ func (s *session) renew(ctx context.Context, timeout time.Duration) error {
 	var renewed struct{ Locks []struct{ Index uint64 } }
 	lock := s.lock.Load()
 	r := request{method: http.MethodPost, target: s.path() + "/renew", into: &renewed, timeout: timeout}
+	r.pool, r.isRepeatable = sessionPool, true
 	if _, err := s.client.calls.send(ctx, r); err != nil {
 		return err
 	}
@@ -185,4 +185,4 @@ func (s *EphemeralSession) Context() context.Context { return s.session.term }
 
 // Close deletes the session and its keys, and waits for that for at most a second. If the cluster is
 // unavailable, the client keeps trying in the background until it is closed. Further calls do nothing.
-func (s *EphemeralSession) Close() { s.closing.Do(func() { s.session.end("") }) }
+func (s *EphemeralSession) Close() { s.closing.Do(func() { s.session.end(nil) }) }

@@ -231,3 +231,20 @@ func TestARouterNeverGoesBackToAnOlderMapAndAsksNoNodeForAnOwner(t *testing.T) {
 	expect.Receive(t, calls)
 	expect.Error(t, expect.ErrorOf(group.Owner(background, "user:123")), ErrNotFound)
 }
+
+func TestAWorkerReportsAFailedGrantWithoutWaitingForItsClockOrForLost(t *testing.T) {
+	s := newWorkerTest(t, WorkerOptions{})
+	grant, _ := s.join()
+	grant.Fail("broken")
+	expectText(t, s.next().body, `"failed":[{"partition":"a","epoch":5,"reason":"broken"`)
+}
+
+func TestAWorkerFailsAGrantWhoseEarlierWorkHangsWhenOnlyTimePasses(t *testing.T) {
+	s := newWorkerTest(t, WorkerOptions{})
+	_, waiting := s.join()
+	grantTo(waiting, 2, `{"partition":"a","epoch":6}`)
+	expect.Receive(t, s.lost)
+	s.next()
+	s.pass(time.Minute)
+	expectText(t, s.next().body, `"epoch":6,"reason":"the earlier work on a has not stopped"`)
+}

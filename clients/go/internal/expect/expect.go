@@ -4,8 +4,8 @@ package expect
 import (
 	"errors"
 	"reflect"
+	"regexp"
 	"runtime"
-	"strings"
 	"testing"
 	"time"
 )
@@ -73,12 +73,14 @@ func Receive[T any](t testing.TB, from <-chan T) (item T) {
 	return item
 }
 
+var clientGoroutine = regexp.MustCompile(`created by (clusterkit(/internal/lease)?\.\(|net/http\.\(\*Transport)`)
+
 // NoGoroutinesLeft waits until no goroutine of a client or of its connections is left.
 func NoGoroutinesLeft(t testing.TB) {
 	t.Helper()
 	for end, buffer := time.Now().Add(Timeout), make([]byte, 1<<20); ; time.Sleep(time.Millisecond) {
 		stacks := string(buffer[:runtime.Stack(buffer, true)])
-		if !strings.Contains(stacks, "created by clusterkit.(") && !strings.Contains(stacks, "created by net/http.(*Transport)") {
+		if !clientGoroutine.MatchString(stacks) {
 			return
 		}
 		if time.Now().After(end) {

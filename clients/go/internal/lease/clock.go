@@ -1,4 +1,4 @@
-// Package lease has what makes a lease safe: a clock that counts a suspend, a context that reads this clock, and
+// Package lease has what makes a lease safe: a clock that counts a suspend, timers and a context on this clock, and
 // the rules of a worker.
 package lease
 
@@ -7,9 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 )
-
-// MaxSleep bounds the sleep of a goroutine that guards a lease. Timers stand still during a suspend.
-const MaxSleep = 200 * time.Millisecond
 
 // A Clock returns the time since some moment of the past. It never goes back, and is never negative.
 type Clock func() time.Duration

@@ -4,3 +4,5 @@ package lease
 
 // Now is the Clock of this system.
 var Now Clock = new(wallClock).now
+
+func newSystemAlarm() alarm { return newPollingAlarm(Now) }

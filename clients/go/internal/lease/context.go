@@ -6,7 +6,7 @@ import (
 )
 
 // A Context ends for good when its clock reaches a time that renewals push forward. Done and Err read the clock,
-// so they are right also before any timer has fired. Somebody must call one of them now and then, for the
+// so they are right also before any timer has fired. Somebody must call one of them at that time, for the
 // goroutines that already wait.
 type Context struct {
 	context.Context

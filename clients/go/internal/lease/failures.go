@@ -50,6 +50,18 @@ func (w *Worker) takeFailuresToSend() (failed []Failure) {
 	return failed
 }
 
+// overdueAt returns when work that was told to stop counts as hanging. It is Never for other work.
+func (w *Worker) overdueAt(partition string) time.Duration {
+	since, stops := w.stopping[partition]
+	switch {
+	case !stops:
+		return Never
+	case w.forfeited[partition]:
+		return since + w.lease
+	}
+	return since + maxStopTime
+}
+
 // reviewFailures forgets the settled failures, and fails the grants that cannot start because earlier work
 // hangs.
 func (w *Worker) reviewFailures(now time.Duration) {
@@ -68,11 +80,10 @@ func (w *Worker) reviewFailures(now time.Duration) {
 	}
 	for partition := range w.work {
 		own, isGranted := w.grants[partition]
-		limit := maxStopTime
-		if !isGranted || w.forfeited[partition] {
-			w.forfeited[partition], limit = true, w.lease
+		if !isGranted {
+			w.forfeited[partition] = true
 		}
-		if since, stops := w.stopping[partition]; !stops || now < since+limit {
+		if now < w.overdueAt(partition) {
 			continue
 		}
 		reason := "the earlier work on " + partition + " has not stopped"

@@ -230,6 +230,17 @@ func (w *Worker) StopsAt() time.Duration {
 	return w.leaseEnd - w.stopTime
 }
 
+// NextAdvance returns when time alone makes Advance necessary again, after it was called with now.
+func (w *Worker) NextAdvance(now time.Duration) time.Duration {
+	next := w.StopsAt()
+	for partition := range w.stopping {
+		if at := w.overdueAt(partition); at > now && at < next {
+			next = at
+		}
+	}
+	return next
+}
+
 // released keeps the rules Stop and Unseen.
 func (w *Worker) released() (released []Grant) {
 	for partition, grant := range w.grants {

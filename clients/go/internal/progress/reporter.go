@@ -143,6 +143,10 @@ func (r *Reporter) noteFailure(failure *Failure) error {
 
 // Run reports until ctx ends, and then signs off, so that the node need not wait for the silence.
 func (r *Reporter) Run(ctx context.Context) {
+	if r.latest.Load() == nil { // A program without a report needs no heartbeat.
+		r.awaitTurn(ctx, nil)
+		r.Wake()
+	}
 	beats := time.NewTicker(heartbeat)
 	defer beats.Stop()
 	for r.awaitTurn(ctx, beats.C) {
@@ -154,19 +158,27 @@ func (r *Reporter) Run(ctx context.Context) {
 	}
 }
 
+// awaitTurn waits for the pause last, because that is usually over by then, and so costs no wake-up.
 func (r *Reporter) awaitTurn(ctx context.Context, beats <-chan time.Time) bool {
-	pause := time.NewTimer(r.pause)
-	defer pause.Stop()
-	select {
-	case <-pause.C:
-	case <-ctx.Done():
-	}
+	pauseEnd := time.Now().Add(r.pause)
 	if r.isAccepted && !r.admission.Grant().IsPending() || r.latest.Load() == nil {
 		select {
 		case <-r.changed:
 		case <-beats:
 		case <-ctx.Done():
 		}
+	}
+	if left := time.Until(pauseEnd); left > 0 {
+		pause := time.NewTimer(left)
+		defer pause.Stop()
+		select {
+		case <-pause.C:
+		case <-ctx.Done():
+		}
+	}
+	select {
+	case <-r.changed: // The next report has what has changed during the pause.
+	default:
 	}
 	return ctx.Err() == nil
 }
