@@ -25,6 +25,11 @@ add_executable(callback_node callback_programs/program.cpp)
 target_link_libraries(callback_node PRIVATE ClusterKit::node clusterkit_warnings)
 add_dependencies(callback_node clusterkitd plugins)
 
+# The C++ client's program for waiting.py.
+add_executable(waiting_client waiters/programs/client.cpp)
+target_link_libraries(waiting_client PRIVATE ClusterKit::client clusterkit_warnings)
+add_dependencies(waiting_client clusterkitd clusterkit_cli plugins)
+
 # The server for store_stop.py.
 add_executable(example_store ${CMAKE_SOURCE_DIR}/examples/sharded-store/store.cpp)
 target_link_libraries(example_store PRIVATE ClusterKit::node Poco::Net)

@@ -188,7 +188,7 @@ def main() -> None:
     if "etcd" in systems and subprocess.run([ETCD, "etcd", "--version"], stdout=subprocess.DEVNULL).returncode != 0:
         sys.exit(1)  # the script has printed the reason
     if "loss" in faults:
-        network.enter_namespace()
+        network.enter_namespace("packet loss", {"nft": "nftables"})
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # unwinds, so that the nodes are stopped
     print("|", " | ".join(COLUMNS), "|")
     print("|", " | ".join(["---"] * len(COLUMNS)), "|", flush=True)

@@ -10,13 +10,16 @@ from collections.abc import Iterator
 CLONE_NEWNET = 0x40000000
 
 
-def enter_namespace() -> None:
-    """Moves this process into a new network namespace. Call it before the first thread starts."""
-    for program, package in ("ip", "iproute2"), ("nft", "nftables"):
+def enter_namespace(purpose: str, packages: dict[str, str]) -> None:
+    """Moves this process into a new network namespace. Call it before the first thread starts.
+
+    `packages` names the package of each further program that the purpose needs.
+    """
+    for program, package in ({"ip": "iproute2"} | packages).items():
         if not shutil.which(program):
-            raise SystemExit(f"packet loss needs the program {program}: install {package}")
+            raise SystemExit(f"{purpose} needs the program {program}: install {package}")
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
-        raise SystemExit(f"packet loss needs root for a network namespace: {os.strerror(ctypes.get_errno())}")
+        raise SystemExit(f"{purpose} needs root for a network namespace: {os.strerror(ctypes.get_errno())}")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 
 

@@ -146,11 +146,11 @@ class ClusterKit(System):
 
 
 class Etcd(System):
-    def __init__(self) -> None:
-        ports = free_ports(2 * len(NODES))
+    def __init__(self, count: int = len(NODES)) -> None:
+        ports = free_ports(2 * count)
         super().__init__(tempfile.mkdtemp(prefix="clusterkit-etcd-"), ports[::2], ports[1::2])
-        members = ",".join(f"node-{node + 1}=http://127.0.0.1:{self.peer_ports[node]}" for node in NODES)
-        for node in NODES:
+        members = ",".join(f"node-{node + 1}=http://127.0.0.1:{self.peer_ports[node]}" for node in range(count))
+        for node in range(count):
             name = f"node-{node + 1}"
             client, peer = f"http://127.0.0.1:{self.ports[node]}", f"http://127.0.0.1:{self.peer_ports[node]}"
             command = [ETCD, "etcd", "--name", name, "--data-dir", f"{self.folder}/{name}"]
