@@ -32,6 +32,9 @@ void Connection::refuse(const Error& error, MonotonicTime now) {
 }
 
 void Connection::answer(Response response, MonotonicTime now) {
+  if (!environment_.compressor->tryCompress(request_, response))
+    return offload([large = std::move(response)](Responder& to) mutable { to.respond(std::move(large)); },
+                   now);
   endJsonLineForCurl(request_, response);
   if (!isBodiless(request_, response)) response = admitted(std::move(response), now);
   keepAlive_ = keepAlive_ && !response.close && !stopping_ && !lastRequest_;
