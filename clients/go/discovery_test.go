@@ -327,6 +327,20 @@ func TestAServiceWatchAppliesChangesAndTakesAnEmptyResponseAsAConfirmation(t *te
 	expectPoll(t, calls, "8", "5000ms")
 }
 
+func TestAServiceListNeverChangesAndIsComparedByItsContent(t *testing.T) {
+	c, w, calls := watchingClient(t, "0")
+	first := expect.Must(w.WaitList(background, ServiceList{}))
+	first.At(0).Tags[0] = "changed"
+	expectPoll(t, calls, "10", "5000ms").list("b", firstGeneration, "11", "0")
+	expect.Equal(t, expect.Must(w.WaitList(background, first)).At(0).ID, "b")
+	expect.Equal(t, first.At(0).ID+first.At(0).Tags[0], "aeu")
+	expectPoll(t, calls, "11", "5000ms").list("a", firstGeneration, "12", "0")
+	expectPoll(t, calls, "12", "5000ms")
+	c.Close()
+	expect.Error(t, expect.ErrorOf(w.WaitList(background, first)), ErrClosed)
+	expect.Equal(t, w.List().Len(), 1)
+}
+
 func numberedInstance(number, variant int) Instance {
 	return Instance{
 		Node: "n" + strconv.Itoa(number%3), ID: strconv.Itoa(number), Port: variant % 2,

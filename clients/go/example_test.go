@@ -188,6 +188,20 @@ func ExampleClient_WatchService() {
 	fmt.Println("connect to", instances[0].Address, "on port", instances[0].Port)
 }
 
+func ExampleServiceWatch_List() {
+	watch, err := client.WatchService(ctx, "web")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer watch.Close()
+
+	for request := 0; request < 100; request++ {
+		if list := watch.List(); list.Len() > 0 {
+			fmt.Println("send it to", list.At(request%list.Len()).Address)
+		}
+	}
+}
+
 func ExampleElection() {
 	election := client.NewElection("leaders/scheduler", clusterkit.LockOptions{})
 	leaders, err := election.Observe(ctx) // Any program can do this, without being a candidate.

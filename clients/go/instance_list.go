@@ -74,6 +74,31 @@ func (l instanceList) search(key instanceKey) (place int, found bool) {
 	return place, place < len(l) && l[place].key() == key
 }
 
+func (l instanceList) equals(other instanceList) bool {
+	if len(l) != len(other) {
+		return false
+	}
+	for place, instance := range l {
+		if instance == other[place] {
+			continue
+		}
+		if copied := other[place].clone(); !instance.equals(&copied) {
+			return false
+		}
+	}
+	return true
+}
+
+// A ServiceList is the list of a [ServiceWatch] at one moment, ordered by node and then by ID. It never changes, so
+// goroutines may share it, and getting it copies nothing. The zero value is an empty list.
+type ServiceList struct{ instances instanceList }
+
+// Len returns the number of instances.
+func (l ServiceList) Len() int { return len(l.instances) }
+
+// At returns a copy of an instance. It panics unless index is from 0 to Len()-1.
+func (l ServiceList) At(index int) Instance { return l.instances[index].clone() }
+
 // A serviceUpdate is the response to a request for changes.
 type serviceUpdate struct {
 	Cursor    string

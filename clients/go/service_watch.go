@@ -88,17 +88,44 @@ func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, 
 	instances, changed := w.current()
 	match := instances.match(known)
 	for match.isSame() {
-		select {
-		case <-changed:
-		case <-w.done:
-			return nil, w.Problem()
-		case <-ctx.Done():
-			return nil, newError(ErrCanceled, NoChange, "%v", ctx.Err()).with(ctx.Err())
+		if err := w.await(ctx, changed); err != nil {
+			return nil, err
 		}
 		instances, changed = w.current()
 		match = match.follow(instances)
 	}
 	return match.copyList(), nil
+}
+
+// List returns the list without copying it, so a program can call it for each of its own requests. It sends no
+// request, and returns the last list after the watch has ended.
+func (w *ServiceWatch) List() ServiceList {
+	instances, _ := w.current()
+	return ServiceList{instances}
+}
+
+// WaitList is like [ServiceWatch.Wait], but does not copy the list. Prefer it for a service with many instances.
+func (w *ServiceWatch) WaitList(ctx context.Context, known ServiceList) (ServiceList, error) {
+	for {
+		instances, changed := w.current()
+		if !instances.equals(known.instances) {
+			return ServiceList{instances}, nil
+		}
+		if err := w.await(ctx, changed); err != nil {
+			return ServiceList{}, err
+		}
+	}
+}
+
+func (w *ServiceWatch) await(ctx context.Context, changed <-chan struct{}) error {
+	select {
+	case <-changed:
+		return nil
+	case <-w.done:
+		return w.Problem()
+	case <-ctx.Done():
+		return newError(ErrCanceled, NoChange, "%v", ctx.Err()).with(ctx.Err())
+	}
 }
 
 // Age returns the time since a quorum last confirmed the list. In a healthy cluster it reaches a little over
