@@ -7,23 +7,9 @@
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/run/session_options.hpp"
+#include "cli/run/stop_signals.hpp"
 
 namespace clusterkit::cli {
-namespace {
-
-// A signal that is ignored, as SIGHUP is under nohup, stays ignored.
-sigset_t blockStopSignals() {
-  sigset_t set;
-  sigemptyset(&set);
-  for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
-    struct sigaction action {};
-    if (::sigaction(number, nullptr, &action) == 0 && action.sa_handler != SIG_IGN) sigaddset(&set, number);
-  }
-  pthread_sigmask(SIG_BLOCK, &set, nullptr);
-  return set;
-}
-
-}  // namespace
 
 void putEphemeral(const Session& session, const Arguments& arguments, const std::string& value) {
   for (const Arguments::Given& given : arguments.inOrder())

@@ -4,12 +4,15 @@
 
 #include <algorithm>
 #include <clusterkit/lock.hpp>
+#include <memory>
+#include <mutex>
 #include <utility>
 
 #include "base/units.hpp"
 #include "cli/run/child_process.hpp"
 #include "cli/run/run_options.hpp"
 #include "cli/run/session_options.hpp"
+#include "cli/run/stop_signals.hpp"
 #include "os/alarm.hpp"
 #include "os/owned_descriptor.hpp"
 
@@ -25,6 +28,23 @@ struct LockRequest {
 
 LockRequest parseLockRequest(const Arguments& arguments) {
   return {arguments.word(0), parseSessionTtl(arguments), parseTime(arguments, "--wait", Duration::max())};
+}
+
+// A signal must not simply end the process, because the cluster may grant the lock at the same moment. Only the
+// lock's destructor waits until that is settled. A later signal stays pending, and goes to the command.
+bool acquireUnlessSignaled(std::unique_ptr<Lock>& lock, Duration wait) {
+  std::mutex mutex;  // The mutex keeps stop() apart from the destructor.
+  const StopSignalWatch signals([&] {
+    const std::lock_guard guard(mutex);
+    if (lock) lock->stop();
+  });
+  const bool acquired = lock->acquire(wait);
+  signals.endIfSignaled([&] {
+    std::unique_lock guard(mutex);
+    const std::unique_ptr<Lock> ending = std::move(lock);
+    guard.unlock();
+  });
+  return acquired;
 }
 
 // Returns when the command must be killed: shortly before another program may acquire the lock.
@@ -78,11 +98,12 @@ void lock(const Session& session, const Arguments& arguments) {
     say("still waiting for the lock '" + request.key + "': " + error.what());
   };
   const KnownNodes nodes = nodesOf(session);
-  Lock held(nodes.addresses, request.key, std::move(options),
-            optionsOf(session.client.access().get(), nodes));
-  if (!held.acquire(request.wait))
+  auto wanted = std::make_unique<Lock>(nodes.addresses, request.key, std::move(options),
+                                       optionsOf(session.client.access().get(), nodes));
+  if (!acquireUnlessSignaled(wanted, request.wait))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + request.key + "' is held by somebody else, or was until a moment ago");
+  Lock& held = *wanted;
   ChildProcess command(arguments.values("--"), "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),
                        lastMoment(held, request));
   const auto code = waitWhileHeld(command, held, request, lost.get());

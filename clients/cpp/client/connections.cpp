@@ -89,18 +89,35 @@ Connections::Connections(const std::vector<std::string>& addresses, Access acces
     : addresses_(checkedAddresses(addresses)),
       access_(access && access->memory ? std::move(access) : http::withMemory(access, "")),
       reach_(reach),
-      pool_([this] { return newPool(); }) {}
+      abort_(switchMaker(nullptr)),
+      pools_(std::make_shared<PerProcess<Pool>>([addresses] { return newPool(addresses); })) {}
 
-std::unique_ptr<Connections::Pool> Connections::newPool() const {
-  auto pool = std::make_unique<Pool>(addresses_.size());
-  for (const std::string& address : addresses_) pool->targets.push_back({address});
-  if (aborted_) pool->abort->abort();
+Connections::Connections(const Connections& other, Switch abort)
+    : addresses_(other.addresses_),
+      access_(other.access_),
+      reach_(other.reach_),
+      abort_(switchMaker(std::move(abort))),
+      pools_(other.pools_) {}
+
+std::unique_ptr<Connections::Pool> Connections::newPool(const std::vector<std::string>& addresses) {
+  auto pool = std::make_unique<Pool>(addresses.size());
+  for (const std::string& address : addresses) pool->targets.push_back({address});
   return pool;
 }
 
+// The child of a fork gets a new switch, because the parent's has a descriptor that both would share.
+PerProcess<Connections::Switch>::Make Connections::switchMaker(Switch first) const {
+  return [this, first = std::move(first)]() mutable {
+    Switch made = first ? std::exchange(first, nullptr) : std::make_shared<http::AbortSwitch>();
+    if (aborted_) made->abort();
+    return std::make_unique<Switch>(std::move(made));
+  };
+}
+
 std::size_t Connections::nodes() const {
-  const std::lock_guard lock(pool_->mutex);
-  return pool_->targets.size();
+  Pool& pool = pools_->get();
+  const std::lock_guard lock(pool.mutex);
+  return pool.targets.size();
 }
 
 void Connections::addMembers(Pool& pool) const {
@@ -140,7 +157,7 @@ std::unique_ptr<http::HttpClient> Connections::take(Pool& pool, std::size_t node
   auto& idle = pool.targets[node].idle;
   std::erase_if(idle, [now = Clock::now()](const Idle& one) { return now - one.since > kIdle; });
   if (idle.empty())
-    return std::make_unique<http::HttpClient>(pool.targets[node].address, http::ClientTimeouts{}, pool.abort,
+    return std::make_unique<http::HttpClient>(pool.targets[node].address, http::ClientTimeouts{}, nullptr,
                                               access_);
   auto client = std::move(idle.back().client);
   idle.pop_back();
@@ -148,7 +165,7 @@ std::unique_ptr<http::HttpClient> Connections::take(Pool& pool, std::size_t node
 }
 
 http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limit) {
-  Pool& pool = pool_.get();
+  Pool& pool = pools_->get();
   std::size_t node = 0;
   std::unique_ptr<http::HttpClient> client;
   {
@@ -159,9 +176,11 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
   const std::string address = client->address();
   const http::ClientTimeouts timeouts = timeoutsOf(request, limit);
   client->setTimeouts(timeouts);
+  client->setAbortSwitch(abort_.get());
   const MonotonicTime begun = Clock::now();
   try {
     http::ClientAnswer response = sendBy(*client, request);
+    client->setAbortSwitch(nullptr);
     const std::lock_guard lock(pool.mutex);
     if (isFinal(response))
       pool.rotation.responded(node, node < addresses_.size() && isGateway(address, memory().members()));
@@ -186,35 +205,36 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
 }
 
 std::string Connections::current() {
-  const std::lock_guard lock(pool_->mutex);
-  return pool_->targets[pool_->rotation.choose(Clock::now())].address;
+  Pool& pool = pools_->get();
+  const std::lock_guard lock(pool.mutex);
+  return pool.targets[pool.rotation.choose(Clock::now())].address;
 }
 
 std::string Connections::localNode() const {
-  const std::lock_guard lock(pool_->mutex);
-  return pool_->localNode;
+  Pool& pool = pools_->get();
+  const std::lock_guard lock(pool.mutex);
+  return pool.localNode;
 }
 
 void Connections::moveOn() {
-  const std::lock_guard lock(pool_->mutex);
-  pool_->rotation.moveOn(pool_->rotation.choose(Clock::now()));
+  Pool& pool = pools_->get();
+  const std::lock_guard lock(pool.mutex);
+  pool.rotation.moveOn(pool.rotation.choose(Clock::now()));
 }
 
 void Connections::abort() {
   aborted_ = true;
-  pool_->abort->abort();
+  abort_.get()->abort();
 }
 
 void Connections::resume() {
   if (!aborted()) return;
-  pool_->abort = std::make_shared<http::AbortSwitch>();
+  abort_.get() = std::make_shared<http::AbortSwitch>();
   aborted_ = false;
-  // These clients still use the old switch.
-  for (Target& target : pool_->targets) target.idle.clear();
 }
 
 void Connections::pause(Duration time) const {
-  pollfd aborted{pool_->abort->descriptor(), POLLIN, 0};
+  pollfd aborted{abort_.get()->descriptor(), POLLIN, 0};
   ::poll(&aborted, 1, pollTimeout(time));
 }
 

@@ -22,6 +22,8 @@ struct NodeRequest {
   std::vector<http::Header> headers = {};
   // A node may take this long to begin its response.
   Duration silence = std::chrono::seconds(3);
+  // If this is not 0, ask() gives up when it has tried each address this many times.
+  std::size_t maxRounds = 0;
 };
 
 using Access = std::shared_ptr<const http::ClientAccess>;
@@ -37,6 +39,9 @@ class Connections {
 
   // Throws ClientError if `addresses` is empty or an address is malformed.
   Connections(const std::vector<std::string>& addresses, Access access, Reach reach = Reach::AnyMember);
+  // Shares the connections and the choice of the node with `other`, which it may outlive. Only abort() is
+  // separate. It sets `abort`, or a new switch if that is null.
+  Connections(const Connections& other, std::shared_ptr<http::AbortSwitch> abort);
 
   // Returns the number of addresses, including those of members that the client has learned.
   std::size_t nodes() const;
@@ -74,7 +79,6 @@ class Connections {
   struct Pool {
     explicit Pool(std::size_t nodes) : rotation(nodes) {}
 
-    std::shared_ptr<http::AbortSwitch> abort = std::make_shared<http::AbortSwitch>();
     // The mutex guards the members below.
     std::mutex mutex;
     // The given addresses come first. The list never shrinks: a new member replaces a former one.
@@ -82,7 +86,10 @@ class Connections {
     Rotation rotation;
     std::string localNode;
   };
-  std::unique_ptr<Pool> newPool() const;
+  using Switch = std::shared_ptr<http::AbortSwitch>;
+
+  static std::unique_ptr<Pool> newPool(const std::vector<std::string>& addresses);
+  PerProcess<Switch>::Make switchMaker(Switch first) const;
   void addMembers(Pool& pool) const;
   std::size_t choose(Pool& pool) const;
   std::unique_ptr<http::HttpClient> take(Pool& pool, std::size_t node) const;
@@ -91,7 +98,8 @@ class Connections {
   const Access access_;
   const Reach reach_;
   std::atomic<bool> aborted_ = false;
-  PerProcess<Pool> pool_;
+  PerProcess<Switch> abort_;
+  const std::shared_ptr<PerProcess<Pool>> pools_;
 };
 
 }  // namespace clusterkit

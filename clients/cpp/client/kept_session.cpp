@@ -21,7 +21,8 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-// Sleeps are short, because their clock does not advance during a suspend.
+// The clock of a sleep does not advance during a suspend. So while the program relies on the session, one of
+// the two threads looks at the time this often.
 constexpr Duration kMaxSleep = 500ms;
 
 std::string bodyFor(const LockOptions& options, KeptSession::Purpose purpose) {
@@ -80,7 +81,8 @@ void KeptSession::stopThreads() {
     const std::lock_guard guard(mutex_);
     ending_ = true;
   }
-  changed_.notify_all();
+  wakeRenewer_.notify_all();
+  wakeReporter_.notify_all();
   renewals_->abort();
   for (std::thread* thread : {&renewer_, &reporter_})
     if (thread->joinable()) thread->join();
@@ -107,6 +109,7 @@ bool KeptSession::hold(LogIndex lock) {
   const std::lock_guard guard(mutex_);
   if (isLost()) return false;
   lock_ = lock;
+  wakeRenewer_.notify_all();
   return true;
 }
 
@@ -125,6 +128,9 @@ bool KeptSession::lost() const {
 Duration KeptSession::timeLeft() const { return renewedAt_ + options_.ttl * 2 / 3 - bootNow(); }
 
 bool KeptSession::isLost() const { return lost_ || (!neverExpires() && timeLeft() <= 0s); }
+
+// A session that still waits for its lock protects no work, and its Contender replaces it if it is lost.
+bool KeptSession::isReliedOn() const { return lock_ || purpose_ == Purpose::EphemeralKeys; }
 
 MonotonicTime KeptSession::expiresAt() const {
   const std::lock_guard guard(mutex_);
@@ -147,27 +153,34 @@ void KeptSession::keep() {
   while (!ending_ && !isLost()) {
     const MonotonicTime begun = bootNow();
     if (const Duration left = renewedAt_ + options_.ttl / 3 - begun; left > 0s) {
-      changed_.wait_for(guard, std::min(left, kMaxSleep));
+      wakeRenewer_.wait_for(guard, isReliedOn() ? std::min(left, kMaxSleep) : left);
       continue;
     }
     const MonotonicTime giveUpAt = endOf(timeLeft());
     const LogIndex lock = lock_;
+    renewing_ = true;
+    wakeReporter_.notify_all();
     guard.unlock();
     const bool renewed = renew(lock, giveUpAt);
     guard.lock();
+    renewing_ = false;
     lost_ = !renewed || isLost();  // A late response does not undo a loss.
     // The TTL counts from before the request, so that it never ends later here than in the cluster.
     if (!lost_) renewedAt_ = begun;
   }
-  changed_.notify_all();
+  wakeReporter_.notify_all();
 }
 
+// Between the renewals, the other thread notices a loss.
 void KeptSession::reportLoss() {
   std::unique_lock guard(mutex_);
-  while (!ending_ && !isLost()) changed_.wait_for(guard, std::min(timeLeft(), kMaxSleep));
-  // A session that still waits for its lock protects no work, and its Contender replaces it.
-  const bool programReliesOnIt = lock_ || purpose_ == Purpose::EphemeralKeys;
-  if (ending_ || !programReliesOnIt) return;
+  while (!ending_ && !isLost()) {
+    if (renewing_)
+      wakeReporter_.wait_for(guard, std::min(timeLeft(), kMaxSleep));
+    else
+      wakeReporter_.wait(guard);
+  }
+  if (ending_ || !isReliedOn()) return;
   guard.unlock();
   options_.onLost();
 }

@@ -26,8 +26,8 @@ class KeptSession {
 
   // Creates the session within `timeout`, or throws ClientError. If the session is lost while it holds a
   // lock or is for ephemeral keys, `options.onLost` is called on a second thread, so that a request which
-  // hangs does not delay it. A caller that may have to abort the creation passes unused `connections`, which
-  // the session takes over.
+  // hangs does not delay it. A caller that may have to abort the creation passes `connections`, which the
+  // session takes over and aborts when it ends.
   KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
               Duration timeout, Purpose purpose = Purpose::OneLock,
               std::shared_ptr<Connections> connections = nullptr);
@@ -57,9 +57,10 @@ class KeptSession {
   void stopThreads();
   void keep();
   void reportLoss();
-  // These two need the mutex.
+  // These three need the mutex.
   Duration timeLeft() const;
   bool isLost() const;
+  bool isReliedOn() const;
   bool renew(LogIndex lock, MonotonicTime until);
 
   const std::vector<std::string> addresses_;
@@ -73,11 +74,11 @@ class KeptSession {
   bool deletes_ = true;
   // The mutex guards the members below.
   mutable std::mutex mutex_;
-  std::condition_variable changed_;
+  std::condition_variable wakeRenewer_, wakeReporter_;
   // The last successful renewal was begun at this time, on CLOCK_BOOTTIME.
   MonotonicTime renewedAt_{};
   LogIndex lock_;
-  bool lost_ = false, ending_ = false;
+  bool lost_ = false, renewing_ = false, ending_ = false;
   std::optional<ClientError> renewalError_;
   std::thread renewer_, reporter_;
 };

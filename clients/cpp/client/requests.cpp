@@ -64,7 +64,11 @@ http::ClientAnswer buildAndAsk(Connections& connections, const std::function<Nod
       Clock::now() < until ? attempts.silent(error) : attempts.cutShort(error);
     }
     const bool pauseOutlastsTimeout = pause > kRoundPause && Clock::now() + pause >= until;
-    if (connections.aborted() || Clock::now() >= until || pauseOutlastsTimeout) throw attempts.givenUp();
+    // The caller would not know of a pause that a node has asked for, so that pause is taken here.
+    const bool roundsAreOver =
+        next.maxRounds != 0 && made >= next.maxRounds * connections.nodes() && pause <= kRoundPause;
+    if (connections.aborted() || Clock::now() >= until || pauseOutlastsTimeout || roundsAreOver)
+      throw attempts.givenUp();
     connections.pause(pause);
     next = request();
   }

@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "http/client/client_connection.hpp"
 #include "http/client/cluster_memory.hpp"
+#include "http/client/content_coding.hpp"
 #include "http/client/node_url.hpp"
 #include "http/client/token_file.hpp"
 #include "http/common/client_headers.hpp"
@@ -19,8 +20,6 @@
 namespace clusterkit::http {
 namespace {
 
-// More than any answer of the API is; protects the client from a server that never ends.
-constexpr std::size_t kLargestAnswer = 64 * 1024 * 1024;
 // A connection that has waited for longer is not used again: the server may be about to close it.
 constexpr std::chrono::seconds kLongestReuse{8};
 
@@ -87,7 +86,7 @@ ClientError clientErrorOf(const ExchangeError& error, const std::string& address
 struct HttpClient::Session {
   const Server server;
   ClientTimeouts timeouts;
-  const std::shared_ptr<const AbortSwitch> abort;
+  std::shared_ptr<const AbortSwitch> abort;
   std::unique_ptr<ClientConnection> kept = {};
   WaitLimits::Clock::time_point keptSince = {};
 
@@ -138,7 +137,7 @@ struct HttpClient::Session {
     const ResponseHead& head = connection->request(request, limits);
     ClientAnswer answer{head.status, head.headers, {}};
     const BodySink gather = [&answer](std::string_view piece) {
-      if (answer.body.append(piece).size() > kLargestAnswer)
+      if (answer.body.append(piece).size() > kMaxResponseBytes)
         throw ExchangeError(ExchangeError::Cause::BadResponse, "the response is too large");
     };
     connection->readBody(into != nullptr && answer.status / 100 == 2 ? *into : gather, limits);
@@ -179,6 +178,10 @@ HttpClient::HttpClient(const std::string& address, ClientTimeouts timeouts,
 HttpClient::~HttpClient() = default;
 
 void HttpClient::setTimeouts(const ClientTimeouts& timeouts) { session_->timeouts = timeouts; }
+
+void HttpClient::setAbortSwitch(std::shared_ptr<const AbortSwitch> abort) {
+  session_->abort = std::move(abort);
+}
 
 bool isAddress(const std::string& text) {
   try {

@@ -75,6 +75,8 @@ class HttpClient {
   ClientAnswer del(const std::string& target, const std::vector<Header>& headers = {});
 
   void setTimeouts(const ClientTimeouts& timeouts);  // of the requests from now on
+  // Replaces the switch that aborts the requests. It may be null.
+  void setAbortSwitch(std::shared_ptr<const AbortSwitch> abort);
 
   const std::string& address() const { return address_; }
   const std::shared_ptr<const ClientAccess>& access() const { return access_; }  // null: none

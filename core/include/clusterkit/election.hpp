@@ -5,8 +5,8 @@
 //     while (election.leads()) schedule(election.fence());
 //
 // An election is a lock (lock.hpp) on a key that holds the leader's value. The key is deleted when the leader
-// resigns or expires. Candidates do not win in the order of their arrival. Do not use the key for anything
-// else. A leader that is paused for a long time may write after its term has ended, so fence its writes.
+// resigns or expires. Candidates wait in order, as for a lock. Do not use the key for anything else. A leader
+// that is paused for a long time may write after its term has ended, so fence its writes.
 #pragma once
 
 #include <clusterkit/lock.hpp>

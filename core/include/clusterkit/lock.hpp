@@ -49,13 +49,16 @@ class Lock {
   // Acquires the lock, waiting up to `wait`, also while the cluster does not respond. Returns false if
   // another client held the lock for the whole time. Throws ClientError if the request is refused, or if the
   // cluster has still not responded a few seconds after `wait`. If `wait` is zero, makes one attempt, which
-  // ClientOptions::timeout limits. Waiting clients do not get the lock in the order of their arrival.
+  // ClientOptions::timeout limits. Waiting clients get the lock in the order of their arrival, but a change
+  // of the cluster's leader may reorder them, and an attempt with a `wait` of zero ignores that order.
   bool acquire(Duration wait);
   // Releases the lock, so that others can acquire it immediately. Returns false if it was no longer held.
   // Throws ClientError on failure. If the cluster has not responded, the object keeps trying in the
   // background for as long as it exists. A lock that was already lost then keeps its delay of one TTL. If
   // the release never arrives, others can acquire the lock after twice the TTL.
   bool release();
+  // Makes the current and all later calls of acquire() return false. It does not release a held lock. [any]
+  void stop();
 
   bool held() const;         // Returns false as soon as the lock can no longer be kept. [any]
   LogIndex index() const;    // Returns the fencing token, which increases with each acquisition. [any]

@@ -3,8 +3,10 @@
 //   clusterkit::Registration web({"127.0.0.1:8080"}, {.name = "web", .port = 9000});
 //
 // The object adds the TTL check "heartbeat:ID@ADDRESS:PORT" to the instance, and reports the program's health
-// on a thread of its own. It registers the instance again if it was removed or replaced, or if the cluster
-// was restored. After a failure it tries again within a second, until it is closed.
+// in the background. It registers the instance again if it was removed or replaced, or if the cluster was
+// restored. After a failure it tries again within a second, until it is closed.
+//
+// A process's registrations with the same addresses and ClientOptions share a few threads and connections.
 #pragma once
 
 #include <chrono>
@@ -31,8 +33,9 @@ struct RegistrationOptions {
   // Services::addClusterWide. Any other instance belongs to the node at the first address.
   bool clusterWide = false;
   // Returns the program's health. If it is empty, the instance always passes. The constructor makes the first
-  // call, and the object's thread makes one before each later report. An exception is reported as critical,
-  // with its message. While a call hangs, nothing is reported, so the TTL expires.
+  // call. Threads of the library make one before each later report, and never two at a time. An exception is
+  // reported as critical, with its message. While a call hangs, nothing is reported for this instance, so its
+  // TTL expires. Other registrations continue.
   std::function<ServiceHealth()> health = {};
 };
 

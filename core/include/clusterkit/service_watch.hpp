@@ -6,6 +6,9 @@
 //
 // A thread follows the list through node failures and restores, and never replaces it with an older one. In
 // an outage the watch keeps the last list, and keeps trying.
+//
+// The watch receives only the changes, and applies them to the memory of an earlier list that the program has
+// released. It copies all instances only if the program still has the list before the newest one.
 #pragma once
 
 #include <clusterkit/services.hpp>

@@ -63,6 +63,23 @@ TEST_F(LockCommand, WaitsForAClusterThatHasNoMajority) {
   EXPECT_EQ(waiter.waitExit(90s), 0) << outputOf("waiter");
 }
 
+TEST_F(LockCommand, EndsItsWaitAndItsSessionBeforeASignalEndsIt) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  Process holder = lock(node, "holder", kWork, "1h");
+  ASSERT_TRUE(eventually([&] { return numberIn("holder") > 0; })) << outputOf("holder");
+  Process waiter = lock(node, "waiter", "echo runs", "1h");
+  ASSERT_TRUE(
+      eventually([&] { return node.get("/metrics").body.contains("\nclusterkit_http_watchers 1\n"); }));
+  waiter.signal(SIGTERM);
+  EXPECT_EQ(waiter.waitExit(30s), 128 + SIGTERM);
+  EXPECT_EQ(outputOf("waiter"), "");
+  EXPECT_TRUE(eventually([&] { return node.json("/v1/sessions")->getArray("sessions")->size() == 1; }));
+  std::filesystem::create_directory(fileOf("done"));
+  EXPECT_EQ(holder.waitExit(30s), 7);
+  EXPECT_EQ(lock(node, "next", "true").waitExit(30s), 0) << outputOf("next");
+}
+
 TEST_F(LockCommand, EndsACommandThatHasLostItsLockBeforeAnotherOneHasIt) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));

@@ -1,21 +1,15 @@
-// Implements the public Registration, which reports for an instance on a thread of its own.
+// Implements the public Registration, which reports for an instance on the threads of a shared timer.
 #include <clusterkit/registration.hpp>
 
 #include <algorithm>
 #include <condition_variable>
 #include <exception>
 #include <mutex>
+#include <system_error>
 #include <utility>
 
-#include "base/utf8.hpp"
-#include "clients/cpp/client/attempts.hpp"
-#include "clients/cpp/client/discovery/service_requests.hpp"
+#include "clients/cpp/client/discovery/registered_instance.hpp"
 #include "clients/cpp/client/event_feed.hpp"
-#include "clients/cpp/client/requests.hpp"
-#include "clients/cpp/client/thread_without_signals.hpp"
-#include "http/common/client_headers.hpp"
-#include "http/common/query.hpp"
-#include "os/random.hpp"
 
 namespace clusterkit {
 namespace {
@@ -23,175 +17,48 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-// A request in the background is repeated for this long. Its failure is then recorded.
+// A request in the background takes at most this long. Its failure is then recorded.
 constexpr Duration kBackgroundTimeout = 3s;
 constexpr Duration kFailurePause = 250ms;
-// A node keeps no more of a note, and refuses a much longer request line.
-constexpr std::size_t kMaxNoteBytes = 4096;
 
-std::string clusterOf(const http::ClientAnswer& response) {
-  const std::string* cluster = response.headers.find(http::kClusterHeader);
-  return cluster != nullptr ? *cluster : "";
+// Returns when the report after the one at `begun` is due. The time is rounded down to a tenth of the
+// interval, so that many registrations share a wake-up.
+MonotonicTime nextReport(MonotonicTime begun, Duration interval) {
+  const MonotonicTime exact = begun + interval;
+  return exact - exact.time_since_epoch() % std::max<Duration>(interval / 10, 1ns);
 }
 
-// If another program replaces the instance with its own address, this check is gone. Its reports then cannot
-// keep that address passing. The address is cut because a check's ID has at most 256 bytes.
-std::string heartbeatId(const NewService& service, bool clusterWide) {
-  const std::string id = "heartbeat:" + instanceIdOf(service, clusterWide);
-  if (clusterWide && service.id.empty()) return id;
-  return id + "@" + cutUtf8(service.address, 100) + ":" + std::to_string(service.port);
+// A switch costs a descriptor, so it belongs to the timer's thread instead of the registration. Throws
+// std::system_error.
+const std::shared_ptr<http::AbortSwitch>& abortSwitchOfThread() {
+  thread_local std::shared_ptr<http::AbortSwitch> own;
+  if (!own || own->aborted()) own = std::make_shared<http::AbortSwitch>();
+  return own;
 }
 
-Connections connectionsFor(const std::vector<std::string>& addresses, const ClientOptions& client,
-                           bool usesAll) {
-  const Access access = accessOf(client, addresses);
-  if (usesAll) return {addresses, access};
-  const Connections validated(addresses, access);
-  return {{addresses.front()}, access, Connections::Reach::OnlyGiven};
-}
-
-// Instance sends the requests for one registered instance. One thread at a time uses it, but any thread may
-// call abort(). Its functions throw ClientError.
-class Instance {
- public:
-  Instance(const std::vector<std::string>& addresses, NewService service, const RegistrationOptions& options,
-           const ClientOptions& client)
-      : service_(std::move(service)),
-        id_(instanceIdOf(service_, options.clusterWide)),
-        target_(instanceTarget(service_.name, id_)),
-        clusterWide_(options.clusterWide),
-        heartbeat_{heartbeatId(service_, clusterWide_), options.ttl, options.deregisterAfter,
-                   ServiceStatus::Critical},
-        connections_(connectionsFor(addresses, client, clusterWide_)),
-        home_(connectionsFor(addresses, client, false)) {}
-
-  void abort() {
-    connections_.abort();
-    home_.abort();
-  }
-  void resume() {
-    connections_.resume();
-    home_.resume();
-  }
-
-  // A registration without a response is sent again unchanged. Its idempotency key then keeps a delayed copy
-  // from taking effect after the deregistration.
-  void add(ServiceStatus status, MonotonicTime until) {
-    const bool repeats = unanswered_.has_value();
-    heartbeat_.status = status;
-    const NodeRequest request = repeats ? *unanswered_ : newRegistration();
-    unanswered_.reset();
-    registered_ = false;
-    try {
-      const http::ClientAnswer response = ask(registersAtHome() ? home_ : connections_, request, until);
-      node_ = read([&] { return JsonBody(response.body).requiredText("node"); }, Applied::Unknown);
-      cluster_ = clusterOf(response);
-      registered_ = true;
-    } catch (const OutageError& error) {
-      if (repeats || error.applied() == Applied::Unknown) unanswered_ = request;
-      throw;
-    }
-  }
-
-  // Reports, and registers the instance again if that is necessary. A report follows each registration,
-  // because a check that the node already has keeps its status.
-  void refresh(const ServiceHealth& health, Duration timeout) {
-    if (registered_ && reportIfKnown(health, endOf(timeout))) return;
-    add(health.status, endOf(timeout));
-    report(health, endOf(timeout), {});
-  }
-
-  void remove(MonotonicTime until) {
-    try {
-      if (unanswered_) add(heartbeat_.status, registersAtHome() ? std::min(until, endOf(1s)) : until);
-    } catch (const OutageError&) {
-      if (!registersAtHome()) throw;  // Otherwise the other nodes can deregister while the first is down.
-    } catch (const ClientError&) {
-      // A refused registration cannot take effect later.
-    }
-    const NodeRequest request{.method = http::Method::del,
-                              .target = target_ + atNode("?"),
-                              .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}, run_},
-                              .silence = clusterWide_ ? 1s : 3s};
-    ask(connections_, request, until, {404});
-  }
-
- private:
-  // Returns true if only the registration is tied to the first address.
-  bool registersAtHome() const { return clusterWide_ && hasActiveCheck(service_); }
-
-  NodeRequest newRegistration() const {
-    return {.method = http::Method::put,
-            .target = target_,
-            .body = registrationBody(service_, clusterWide_, heartbeat_),
-            .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}, run_}};
-  }
-
-  // Without this parameter, a node that has lost the instance may apply the request to a cluster-wide
-  // instance with the same id.
-  std::string atNode(const std::string& separator) const {
-    return clusterWide_ ? "" : separator + "node=" + http::percentEncode(node_);
-  }
-
-  http::ClientAnswer report(const ServiceHealth& health, MonotonicTime until,
-                            std::initializer_list<int> also) {
-    NodeRequest request{
-        .method = http::Method::post,
-        .target = reportTarget(service_.name, id_, health.status, cutUtf8(health.note, kMaxNoteBytes)) +
-                  "&check=" + http::percentEncode(heartbeat_.id) + atNode("&"),
-        .headers = {run_}};
-    // A frozen node must leave time to try the others within the TTL.
-    if (clusterWide_) request.silence = std::clamp<Duration>(heartbeat_.ttl / 6, 100ms, 1s);
-    return ask(connections_, request, until, also);
-  }
-
-  // Returns false if the instance has to be registered again.
-  bool reportIfKnown(const ServiceHealth& health, MonotonicTime until) {
-    try {
-      const http::ClientAnswer response = report(health, until, {404});
-      return response.status != 404 && clusterOf(response) == cluster_;
-    } catch (const OutageError& error) {
-      // A node that has replaced the instance's node at its address responds so to every report.
-      if (!clusterWide_ && error.code() == "unavailable") registered_ = false;
-      throw;
-    }
-  }
-
-  const NewService service_;
-  const std::string id_, target_;
-  // With this header, the deregistration leaves the instance to other processes that have registered it.
-  const http::Header run_{http::kRunHeader, hex64(random64())};
-  const bool clusterWide_;
-  Heartbeat heartbeat_;
-  Connections connections_;
-  Connections home_;  // These reach only the first address.
-  bool registered_ = false;
-  std::string node_, cluster_;  // These come from the response to the last registration.
-  std::optional<NodeRequest> unanswered_;
-};
-
-// Reporter keeps an Instance alive on a thread. The thread shares the ownership, because close() abandons it
-// if the health function hangs. Any thread may call the public functions.
+// Reporter keeps an instance alive. Its task shares the ownership, because close() abandons that task if the
+// health function hangs. Any thread may call the public functions.
 class Reporter : public std::enable_shared_from_this<Reporter> {
  public:
-  Reporter(const std::vector<std::string>& addresses, NewService service, RegistrationOptions options,
-           const ClientOptions& client)
-      : options_(std::move(options)),
-        timeout_(client.timeout),
-        instance_(addresses, std::move(service), options_, client) {}
-  // The thread is still joinable if the health function has destroyed the Registration.
-  ~Reporter() {
-    if (thread_.joinable()) thread_.detach();
-  }
-  Reporter(const Reporter&) = delete;
-  Reporter& operator=(const Reporter&) = delete;
+  Reporter(NewService service, RegistrationOptions options, Duration timeout)
+      : instance_(std::move(service), options),
+        interval_(options.ttl / 3),
+        timeout_(timeout),
+        askProgram_(std::move(options.health)) {}
 
-  void start() {
-    const ServiceHealth health = askHealth();
-    instance_.add(health.status, endOf(timeout_));
-    const MonotonicTime due = refresh(health, Clock::now());
+  // Registers the instance. The caller must keep the returned client until close() has returned.
+  std::shared_ptr<RegistrationClient> start(const std::vector<std::string>& addresses,
+                                            const ClientOptions& options) {
+    const MonotonicTime begun = Clock::now();
+    auto client = RegistrationClient::of(addresses, options, instance_.tied(), endOf(timeout_));
+    const Duration left = timeout_ - (Clock::now() - begun);
+    client_ = client.get();
+    askHealth();
+    instance_.add(client->connections(), health_.status, endOf(left));
+    const std::optional<ClientError> failure = refresh(client->connections());
     const std::lock_guard guard(mutex_);
-    thread_ = threadWithoutSignals([self = shared_from_this(), due] { self->run(due); });
+    ticket_ = client->timer().add(recordResult(failure), interval_ / 2, task());
+    return client;
   }
 
   // The cluster gets the client's timeout, but no more than `limit`.
@@ -199,13 +66,12 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
     std::exception_ptr failure;
     std::unique_lock guard(mutex_);
     if (!std::exchange(closed_, true)) {
-      instance_.abort();
-      changed_.notify_all();
-      changed_.wait(guard, [this] { return phase_ != Phase::Sending; });
+      client_->timer().cancel(ticket_);
+      if (sending_) sending_->abort();
+      changed_.wait(guard, [this] { return !sending_; });
       guard.unlock();
       try {
-        instance_.resume();
-        instance_.remove(endOf(std::min(limit, timeout_)));
+        instance_.remove(client_->connections(), endOf(std::min(limit, timeout_)));
       } catch (...) {
         failure = std::current_exception();
       }
@@ -213,8 +79,15 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
       removalEnded_ = true;
       changed_.notify_all();
     }
-    if (thread_.get_id() != std::this_thread::get_id()) endThread(std::move(guard));
+    if (askingThread_ != std::this_thread::get_id()) awaitHealthFunction(guard);
     if (failure) std::rethrow_exception(failure);
+  }
+
+  // Destroys the health function on the caller's thread, unless it is still running. Call close() first.
+  void dropHealthFunction() {
+    std::function<ServiceHealth()> dropped;
+    const std::lock_guard guard(mutex_);
+    if (!askingThread_) dropped.swap(askProgram_);
   }
 
   std::optional<ClientError> lastError() const {
@@ -223,78 +96,106 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
   }
 
  private:
-  enum class Phase : std::uint8_t { Waiting, AskingHealth, Sending };
+  ReportTimer::Task task() {
+    return [self = shared_from_this()] { self->run(); };
+  }
 
-  ServiceHealth askHealth() const {
+  void askHealth() {
+    askedAt_ = Clock::now();
     try {
-      return options_.health ? options_.health() : ServiceHealth();
+      if (askProgram_) health_ = askProgram_();
     } catch (const std::exception& error) {
-      return {ServiceStatus::Critical, error.what()};
+      health_ = {ServiceStatus::Critical, error.what()};
     } catch (...) {
-      return {ServiceStatus::Critical, "the health function has thrown an exception"};
+      health_ = {ServiceStatus::Critical, "the health function has thrown an exception"};
     }
   }
 
-  // Returns when the next report is due. The interval counts from `begun`, so that it includes the time of
-  // the health function.
-  MonotonicTime refresh(const ServiceHealth& health, MonotonicTime begun) {
-    std::optional<ClientError> failure;
+  std::optional<ClientError> refresh(InstanceConnections& nodes) try {
+    instance_.refresh(nodes, health_, std::min(timeout_, kBackgroundTimeout));
+    return std::nullopt;
+  } catch (const ClientError& error) {
+    return error;
+  }
+
+  // Needs the mutex, and returns when the next report is due. The interval includes the time of the health
+  // function.
+  MonotonicTime recordResult(std::optional<ClientError> failure) {
+    error_ = std::move(failure);
+    return error_ ? endOf(std::min(kFailurePause, interval_)) : nextReport(askedAt_, interval_);
+  }
+
+  // Once the registration is closed, the task must use neither the instance nor the client.
+  void run() {
+    std::unique_lock guard(mutex_);
+    // The quick retries of an outage repeat a recent result of the health function.
+    const bool isHealthRecent = error_ && Clock::now() - askedAt_ < std::min(interval_, kBackgroundTimeout);
+    if (!closed_ && !isHealthRecent) askHealthUnlocked(guard);
+    if (closed_) return;
+    std::optional<ClientError> failure = refreshUnlocked(guard);
+    if (!closed_) ticket_ = client_->timer().repeat(recordResult(std::move(failure)), task());
+  }
+
+  void askHealthUnlocked(std::unique_lock<std::mutex>& guard) {
+    const ReportTimer::Callback callback(client_->timer());
+    askingThread_ = std::this_thread::get_id();
+    guard.unlock();
+    askHealth();
+    guard.lock();
+    askingThread_.reset();
+    changed_.notify_all();
+  }
+
+  std::optional<ClientError> refreshUnlocked(std::unique_lock<std::mutex>& guard) {
+    std::optional<InstanceConnections> nodes;
     try {
-      instance_.refresh(health, std::min(timeout_, kBackgroundTimeout));
-    } catch (const ClientError& error) {
-      failure = error;
+      sending_ = &nodes.emplace(client_->connections(), abortSwitchOfThread());
+    } catch (const std::system_error& error) {
+      return ClientError("unreachable", error.what());
     }
-    const std::lock_guard guard(mutex_);
-    if (!closed_) error_ = failure;
-    return failure ? endOf(std::min(kFailurePause, options_.ttl / 3)) : begun + options_.ttl / 3;
-  }
-
-  void run(MonotonicTime due) {
-    // Returns false once the registration is closed. The thread must not use the instance after that.
-    const auto enter = [this](Phase phase, MonotonicTime notBefore) {
-      std::unique_lock guard(mutex_);
-      phase_ = Phase::Waiting;
-      changed_.notify_all();
-      if (changed_.wait_until(guard, notBefore, [this] { return closed_; })) return false;
-      phase_ = phase;
-      return true;
-    };
-    while (enter(Phase::AskingHealth, due)) {
-      const MonotonicTime begun = Clock::now();
-      const ServiceHealth health = askHealth();
-      if (!enter(Phase::Sending, begun)) return;
-      due = refresh(health, begun);
-    }
+    guard.unlock();
+    std::optional<ClientError> failure = refresh(*nodes);
+    guard.lock();
+    sending_ = nullptr;
+    changed_.notify_all();
+    return failure;
   }
 
   // Each call of close() waits here, because its caller may then exit, or destroy what the health function
   // uses.
-  void endThread(std::unique_lock<std::mutex> guard) {
+  void awaitHealthFunction(std::unique_lock<std::mutex>& guard) {
     changed_.wait(guard, [this] { return removalEnded_; });
-    const bool ends = changed_.wait_until(guard, endOf(timeout_),
-                                          [this] { return phase_ == Phase::Waiting || !thread_.joinable(); });
-    std::thread thread = std::move(thread_);
+    changed_.wait_until(guard, endOf(timeout_), [this] { return !askingThread_ || abandoned_; });
+    abandoned_ = true;
     changed_.notify_all();
-    guard.unlock();
-    if (thread.joinable()) ends ? thread.join() : thread.detach();
   }
 
-  const RegistrationOptions options_;
-  const Duration timeout_;
-  Instance instance_;
+  // These members belong to the running task, and after it to close().
+  RegisteredInstance instance_;
+  const Duration interval_, timeout_;
+  std::function<ServiceHealth()> askProgram_;
+  RegistrationClient* client_ = nullptr;
+  ServiceHealth health_;
+  MonotonicTime askedAt_;
   // The mutex guards the members below.
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  Phase phase_ = Phase::Waiting;
-  bool closed_ = false, removalEnded_ = false;
+  ReportTimer::Ticket ticket_;
+  std::optional<std::thread::id> askingThread_;  // This thread is in the health function.
+  InstanceConnections* sending_ = nullptr;       // These connections carry the task's running request.
+  bool closed_ = false, removalEnded_ = false, abandoned_ = false;
   std::optional<ClientError> error_;
-  std::thread thread_;
 };
 
 }  // namespace
 
 struct Registration::Parts {
-  PerProcess<std::shared_ptr<Reporter>> reporter;  // This is null in the child of a fork.
+  // Both pointers are null in the child of a fork.
+  struct Own {
+    std::shared_ptr<RegistrationClient> client;
+    std::shared_ptr<Reporter> reporter;
+  };
+  PerProcess<Own> own;
 };
 
 Registration::Registration(const std::vector<std::string>& addresses, NewService service,
@@ -303,25 +204,28 @@ Registration::Registration(const std::vector<std::string>& addresses, NewService
   if (options.ttl <= Duration())
     throw ClientError("invalid", "a registration's ttl must be positive, it is " +
                                      std::to_string(options.ttl / 1ms) + "ms");
-  parts_->reporter.get() =
-      std::make_shared<Reporter>(addresses, std::move(service), std::move(options), client);
-  parts_->reporter.get()->start();
+  Parts::Own& own = parts_->own.get();
+  own.reporter = std::make_shared<Reporter>(std::move(service), std::move(options), client.timeout);
+  own.client = own.reporter->start(addresses, client);
 }
 
 Registration::~Registration() {
+  const std::shared_ptr<Reporter> reporter = parts_->own->reporter;
+  if (!reporter) return;
   try {
-    if (const auto reporter = parts_->reporter.get()) reporter->close(kBackgroundTimeout);
+    reporter->close(kBackgroundTimeout);
   } catch (const std::runtime_error&) {
     // The instance becomes critical when its TTL expires.
   }
+  reporter->dropHealthFunction();
 }
 
 void Registration::close() {
-  if (const auto reporter = parts_->reporter.get()) reporter->close(Duration::max());
+  if (const auto reporter = parts_->own->reporter) reporter->close(Duration::max());
 }
 
 std::optional<ClientError> Registration::lastError() const {
-  if (const auto reporter = parts_->reporter.get()) return reporter->lastError();
+  if (const auto reporter = parts_->own->reporter) return reporter->lastError();
   return ClientError("forked", "this registration belongs to the parent process: create a new one");
 }
 

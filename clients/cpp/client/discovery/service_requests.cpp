@@ -4,6 +4,8 @@
 
 #include "base/json_text.hpp"
 #include "clients/cpp/client/instance_id.hpp"
+#include "clients/cpp/client/requests.hpp"
+#include "http/client/content_coding.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit {
@@ -85,6 +87,12 @@ Service parseServiceInstance(const JsonBody& body) {
   return service;
 }
 
+JsonBody parseListBody(const http::ClientAnswer& response) try {
+  return JsonBody(http::decodedBody(response));
+} catch (const http::ClientError& error) {
+  throw JsonError(error.what());
+}
+
 }  // namespace
 
 std::string instanceIdOf(const NewService& service, bool clusterWide) {
@@ -129,10 +137,30 @@ std::string registrationBody(const NewService& service, bool clusterWide,
   return json.endObject().take();
 }
 
-std::vector<Service> parseInstances(const JsonBody& list) {
-  std::vector<Service> found;
-  for (const JsonBody& one : list.objects("instances")) found.push_back(parseServiceInstance(one));
-  return found;
+std::vector<Service> parseInstances(const http::ClientAnswer& response) {
+  return read([&] {
+    std::vector<Service> found;
+    for (const JsonBody& one : parseListBody(response).objects("instances"))
+      found.push_back(parseServiceInstance(one));
+    return found;
+  });
+}
+
+ServiceChanges parseServiceChanges(const http::ClientAnswer& response) {
+  return read([&] {
+    const JsonBody body = parseListBody(response);
+    const std::optional<bool> full = body.flag("full");
+    if (!full) throw JsonError("field full is missing");
+    ServiceChanges parsed{body.requiredText("cursor"), *full, {}};
+    for (const JsonBody& one : body.objects("removed"))
+      parsed.changes[{one.requiredText("node"), one.requiredText("id")}] = std::nullopt;
+    for (const JsonBody& one : body.objects("instances")) {
+      Service instance = parseServiceInstance(one);
+      std::optional<Service>& change = parsed.changes[{instance.node, instance.id}];
+      change = std::move(instance);
+    }
+    return parsed;
+  });
 }
 
 }  // namespace clusterkit

@@ -6,7 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "base/json_body.hpp"
+#include "clients/cpp/client/discovery/instance_list.hpp"
+#include "http/client/http_client.hpp"
 
 namespace clusterkit {
 
@@ -15,6 +16,13 @@ struct Heartbeat {
   std::string id;
   Duration ttl, deregisterAfter;
   ServiceStatus status;
+};
+
+// This is a response to a request for the changes of a service.
+struct ServiceChanges {
+  std::string cursor;
+  bool full = false;  // If this is set, the changes are the whole list.
+  InstanceChanges changes;
 };
 
 // Returns the ID under which the service is registered.
@@ -32,7 +40,8 @@ bool hasActiveCheck(const NewService& service);
 // Returns the body of a registration.
 std::string registrationBody(const NewService& service, bool clusterWide,
                              const std::optional<Heartbeat>& heartbeat = {});
-// Parses a list of instances. Throws JsonError if it is malformed.
-std::vector<Service> parseInstances(const JsonBody& list);
+// These two parse a response, which may be compressed. They throw ClientError if it is malformed.
+std::vector<Service> parseInstances(const http::ClientAnswer& response);
+ServiceChanges parseServiceChanges(const http::ClientAnswer& response);
 
 }  // namespace clusterkit

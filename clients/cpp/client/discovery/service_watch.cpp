@@ -1,11 +1,10 @@
-// Implements the public ServiceWatch, which long-polls the instances of a service on a thread of its own.
+// Implements the public ServiceWatch, which long-polls the changes of a service on a thread of its own.
 #include <clusterkit/service_watch.hpp>
 
 #include <algorithm>
 #include <condition_variable>
 #include <mutex>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "base/cluster_generation.hpp"
@@ -15,6 +14,7 @@
 #include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "clients/cpp/client/thread_without_signals.hpp"
+#include "http/client/content_coding.hpp"
 #include "http/common/client_headers.hpp"
 #include "http/common/query.hpp"
 #include "os/alarm.hpp"
@@ -30,15 +30,6 @@ constexpr Duration kShortWait = 250ms;
 constexpr Duration kPollGrace = 2s;  // A node has this long to respond after its wait is over.
 constexpr Duration kPollPause = 100ms;
 constexpr Duration kMaxNodeAge = 2s;  // The watch leaves a node that reports a higher age.
-
-bool haveSameContent(const List& a, const List& b) {
-  const auto fields = [](const Service& one) {
-    return std::tie(one.name, one.id, one.node, one.address, one.port, one.tags, one.meta, one.status);
-  };
-  if (a == b || !a || !b) return a == b;
-  return std::equal(a->begin(), a->end(), b->begin(), b->end(),
-                    [&](const Service& x, const Service& y) { return fields(x) == fields(y); });
-}
 
 // Returns nothing if the node does not know its age.
 std::optional<Duration> ageOf(const http::ClientAnswer& response) {
@@ -68,7 +59,7 @@ class ListFollower {
     MonotonicTime sentAt;
     const auto request = [&] {
       sentAt = bootNow();
-      return NodeRequest{.target = target_};
+      return NodeRequest{.target = target_, .headers = {http::acceptGzip()}};
     };
     const http::ClientAnswer response = buildAndAsk(connections_, request, endOf(timeout_));
     const bool isRecent = take(response, sentAt);
@@ -89,8 +80,8 @@ class ListFollower {
   List waitForChange(const List& known, Duration wait) {
     std::unique_lock guard(mutex_);
     ++waiters_;
-    const bool woken = changed_.wait_until(
-        guard, endOf(wait), [&] { return connections_.aborted() || !haveSameContent(list_, known); });
+    const bool woken =
+        changed_.wait_until(guard, endOf(wait), [&] { return connections_.aborted() || differsFrom(known); });
     --waiters_;
     if (!connections_.aborted()) return woken ? list_ : nullptr;
     changed_.notify_all();
@@ -123,6 +114,7 @@ class ListFollower {
   bool poll(Duration wait, Duration& pause) {
     const NodeRequest request{.target = target_ + "&since=" + http::percentEncode(cursor_) +
                                         "&wait=" + std::to_string(wait / 1ms) + "ms",
+                              .headers = {http::acceptGzip()},
                               .silence = wait + kPollGrace};
     const MonotonicTime sentAt = bootNow();
     Attempts attempts(false);
@@ -140,7 +132,7 @@ class ListFollower {
 
   bool takeOrMoveOn(const http::ClientAnswer& response, MonotonicTime respondedAt) {
     try {
-      if (response.status != 200) throw Attempts(false).refused(response);
+      if (response.status != 200 && response.status != 204) throw Attempts(false).refused(response);
       const bool isRecent = take(response, respondedAt);
       if (!isRecent) connections_.moveOn();
       return isRecent;
@@ -166,29 +158,38 @@ class ListFollower {
     const ClusterId cluster(header != nullptr ? parseHex64(*header).value_or(0) : 0);
     if (isOutdated(cluster, indexOf(response)))
       throw ClientError("not_ready", "a node has responded with an older list than the known one");
-    auto [list, cursor] = read([&] {
-      const JsonBody body(response.body);
-      return std::pair(std::make_shared<const std::vector<Service>>(parseInstances(body)),
-                       body.requiredText("cursor"));
-    });
+    if (response.status != 204 || cursor_.empty()) apply(parseServiceChanges(response));
     if (cluster != cluster_) formerClusters_.insert(std::exchange(cluster_, cluster));
     index_ = indexOf(response);
-    cursor_ = std::move(cursor);
     const std::optional<Duration> age = ageOf(response);
     const std::lock_guard guard(mutex_);
     error_.reset();
     if (age) confirmedAt_ = std::max(confirmedAt_.value_or(MonotonicTime::min()), respondedAt - *age);
-    if (!haveSameContent(list_, list)) {
-      list_ = std::move(list);
+    if (list_ != instances_.newest()) {
+      previous_ = std::exchange(list_, instances_.newest());
       changed_.notify_all();
     }
     return age && *age <= kMaxNodeAge;
   }
 
+  void apply(ServiceChanges response) {
+    if (response.full)
+      instances_.replace(std::move(response.changes));
+    else
+      instances_.apply(std::move(response.changes));
+    cursor_ = std::move(response.cursor);
+  }
+
+  // Needs the mutex. A program usually knows the newest list or the one before it, and needs no comparison.
+  bool differsFrom(const List& known) const {
+    return known != list_ && (known == previous_.lock() || !haveSameContent(list_, known));
+  }
+
   const std::string target_;
   const Duration timeout_;
   Connections connections_;
-  // These members say where the list comes from. Once the thread runs, only it uses them.
+  // These members are the list and its origin. Once the thread runs, only it uses them.
+  InstanceList instances_;
   std::string cursor_;
   ClusterId cluster_;
   LogIndex index_;
@@ -199,6 +200,7 @@ class ListFollower {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   List list_;
+  List::weak_type previous_;
   std::optional<MonotonicTime> confirmedAt_;
   std::optional<ClientError> error_;
   std::size_t waiters_ = 0;
@@ -217,7 +219,8 @@ struct ServiceWatch::Parts {
 
 ServiceWatch::ServiceWatch(const std::vector<std::string>& addresses, const std::string& name,
                            const std::vector<std::string>& tags, const ClientOptions& client)
-    : parts_(std::make_unique<Parts>(addresses, listTarget(name, tags, Services::Want::Passing), client)) {
+    : parts_(std::make_unique<Parts>(
+          addresses, listTarget(name, tags, Services::Want::Passing) + "&changes=true", client)) {
   parts_->follower->started();
 }
 

@@ -7,6 +7,7 @@
 
 #include "clients/cpp/client/discovery/service_requests.hpp"
 #include "clients/cpp/client/requests.hpp"
+#include "http/client/content_coding.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit {
@@ -116,9 +117,9 @@ void Services::report(const std::string& name, ServiceStatus status, const std::
 
 std::vector<Service> Services::find(const std::string& name, const std::vector<std::string>& tags,
                                     Want want) const {
-  const http::ClientAnswer response = ask(parts_->all, {.target = listTarget(name, tags, want)},
-                                          std::chrono::steady_clock::now() + parts_->options.timeout);
-  return read([&response] { return parseInstances(JsonBody(response.body)); });
+  const NodeRequest request{.target = listTarget(name, tags, want), .headers = {http::acceptGzip()}};
+  return parseInstances(
+      ask(parts_->all, request, std::chrono::steady_clock::now() + parts_->options.timeout));
 }
 
 }  // namespace clusterkit

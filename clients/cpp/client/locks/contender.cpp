@@ -7,7 +7,6 @@
 #include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "http/client/error_response.hpp"
-#include "http/common/query.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit {
@@ -19,6 +18,8 @@ using Clock = std::chrono::steady_clock;
 // A request that begins at the end of the wait has this long.
 constexpr Duration kLastRequest = 3s;
 constexpr Duration kOutagePause = 200ms;
+// This pause follows a refusal that comes before the wait is over.
+constexpr Duration kRefusalPause = 250ms;
 
 }  // namespace
 
@@ -35,9 +36,9 @@ Contender::Contender(std::vector<std::string> addresses, std::string key, LockOp
   if (key_.empty()) throw ClientError("invalid", "a key must have 1 to 512 bytes, this one has 0");
 }
 
-// Returns the timeout for one request of acquire().
-Duration Contender::limit() const {
-  return std::min(timeout_, std::max<Duration>(last_ - Clock::now(), kCleanupTimeout));
+// Returns the timeout for one request of acquire(), which waits at the node for `wait`.
+Duration Contender::limit(Duration wait) const {
+  return wait + std::min(timeout_, std::max<Duration>(last_ - Clock::now() - wait, kCleanupTimeout));
 }
 
 Claim::Step Contender::freeingStep() const {
@@ -45,7 +46,7 @@ Claim::Step Contender::freeingStep() const {
 }
 
 void Contender::beginSession() {
-  const auto connections = std::make_shared<Connections>(addresses_, access_);
+  const auto connections = std::make_shared<Connections>(connections_, nullptr);
   {
     const std::lock_guard guard(own_->mutex);
     own_->creation = connections;
@@ -74,41 +75,35 @@ void Contender::finish(Claim claim, Settle how) {
     own_->releases.add(std::move(claim));
 }
 
-void Contender::beginAcquisition() {
+void Contender::setAcquiring(bool acquiring) {
   const std::lock_guard guard(own_->mutex);
-  own_->acquiring = true;
+  own_->acquiring = acquiring;
 }
 
-void Contender::endAcquisition() {
-  endWatch();
-  const std::lock_guard guard(own_->mutex);
-  own_->acquiring = false;
-}
-
-void Contender::beginWatch() {
-  const std::lock_guard guard(own_->mutex);
-  own_->watch.emplace(addresses_, key_, access_);
-  if (stopped()) own_->watch->connections().abort();
-}
-
-void Contender::endWatch() {
-  const std::lock_guard guard(own_->mutex);
-  own_->watch.reset();
+// A retry at another node waits only for the rest of the time, so that it fits into the timeout.
+http::ClientAnswer Contender::requestLock(std::optional<MonotonicTime> waitUntil) {
+  const std::string key = hex64(random64()) + hex64(random64());
+  if (waitUntil) {
+    const auto left = [&] { return std::max<Duration>(*waitUntil - Clock::now(), 0s); };
+    const auto request = [&] { return acquisitionOf(own_->claim, key, left()); };
+    http::ClientAnswer response = buildAndAsk(connections_, request, endOf(limit(left())), {400, 409});
+    // A node of release 0.8 does not know `wait`. The next request repeats any other reason for this status.
+    if (response.status != 400) return response;
+  }
+  return ask(connections_, acquisitionOf(own_->claim, key, std::nullopt), endOf(limit()), {409});
 }
 
 // A lock that the program has not been told of is freed when its session is abandoned. Once the program knows
 // of it, only release() frees it, because the lock delay protects work that may still be running (README.md).
-Contender::Attempt Contender::attempt(const std::string& value) {
+Contender::Attempt Contender::attempt(const std::string& value, std::optional<MonotonicTime> waitUntil) {
   KeptSession& session = *own_->session;
   Claim& claim = own_->claim;
+  claim.value = value;
   const Claim::Step before = claim.next;
   // The request may acquire the lock even if no response arrives, so the claim is set before it is sent.
-  if (!session.holds()) claim.next = freeingStep();
-  const NodeRequest request{.method = http::Method::put,
-                            .target = "/v1/kv/" + http::percentEncode(key_) + "?acquire=" + session.id(),
-                            .body = value,
-                            .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
-  const http::ClientAnswer response = ask(connections_, request, endOf(limit()), {409});
+  const bool campaigns = waitUntil && purpose_ == KeptSession::Purpose::Election;
+  if (!session.holds()) claim.next = campaigns ? Claim::Step::EndCampaign : freeingStep();
+  const http::ClientAnswer response = requestLock(waitUntil);
   if (response.status != 409) {
     if (session.lost()) return Attempt::SessionEnded;
     index_ = LogIndex(response.number(http::kLockIndexHeader).value_or(0));
@@ -118,39 +113,32 @@ Contender::Attempt Contender::attempt(const std::string& value) {
   }
   const auto refusal = http::parseErrorResponse(response);
   const std::string code = refusal ? refusal->code : "";
+  if (waitUntil && code == "idempotency_expired") return Attempt::Refused;  // The outcome is unknown.
   if (code != "no_session" && code != "locked" && code != "lock_delayed")
     throw Attempts(true).refused(response);
   claim.next = before;  // This request has acquired nothing, but an earlier one without a response may have.
-  if (code == "no_session") return Attempt::SessionEnded;
-  delayed_.reset();
-  if (code == "lock_delayed")
-    delayed_ = endOf(std::chrono::seconds(response.number("Retry-After").value_or(1)));
-  return Attempt::Refused;
+  return code == "no_session" ? Attempt::SessionEnded : Attempt::Refused;
 }
 
-// Waits until another attempt may succeed, or until `until`.
-void Contender::awaitRelease(MonotonicTime until) {
-  // The next attempt replaces a session that is lost meanwhile. A TTL of 0 must not make this a busy loop.
-  const MonotonicTime end = std::min(until, endOf(std::max<Duration>(options_.ttl, 1s)));
-  if (!delayed_) return own_->watch->await(end);
-  connections_.pause(std::max<Duration>(std::min(end, *delayed_) - Clock::now(), 0s));
-}
-
-bool Contender::contend(const std::string& value, MonotonicTime until) {
+// Without `until`, it makes one attempt, which ignores the lock's queue.
+bool Contender::contend(const std::string& value, std::optional<MonotonicTime> until) {
+  // A session that is lost meanwhile is replaced after at most one TTL.
+  const Duration maxWait = options_.ttl > 0s ? std::min(options_.ttl, EventFeed::kTurn) : EventFeed::kTurn;
   for (;;) {
     if (!own_->session || own_->session->lost()) {
       abandonSession(Settle::InBackground);
       beginSession();
     }
-    const Attempt made = attempt(value);
+    const auto waitUntil = until.transform([&](MonotonicTime end) { return std::min(end, endOf(maxWait)); });
+    const Attempt made = attempt(value, waitUntil);
     if (made == Attempt::Acquired) return true;
     if (made == Attempt::SessionEnded) {
       abandonSession(Settle::TryNow);
       continue;
     }
-    if (Clock::now() >= until) return false;
-    if (!own_->watch) beginWatch();
-    awaitRelease(until);
+    if (!until || Clock::now() >= *until) return false;
+    connections_.pause(std::min<Duration>(*waitUntil - Clock::now(), kRefusalPause));
+    if (stopped()) return false;
   }
 }
 
@@ -159,7 +147,7 @@ bool Contender::contendThroughOutages(const std::string& value, Duration wait) {
   last_ = wait > 0s ? until + kLastRequest : MonotonicTime::max();
   for (bool outageReported = false; !stopped();) {
     try {
-      return contend(value, until);
+      return contend(value, wait > 0s ? std::optional(until) : std::nullopt);
     } catch (const OutageError& error) {
       if (stopped()) break;
       if (Clock::now() >= until) throw;
@@ -172,13 +160,13 @@ bool Contender::contendThroughOutages(const std::string& value, Duration wait) {
 
 bool Contender::acquire(const std::string& value, Duration wait) {
   const auto giveUp = [this](Settle how) {
-    endAcquisition();
+    setAcquiring(false);
     abandonSession(how);
   };
-  beginAcquisition();
+  setAcquiring(true);
   try {
     if (contendThroughOutages(value, wait)) {
-      endAcquisition();
+      setAcquiring(false);
       return true;
     }
   } catch (const OutageError&) {
@@ -201,6 +189,9 @@ bool Contender::release() {
   const bool lost = session->lost();
   Claim claim = own_->claim;
   claim.next = freeingStep();
+  // A cluster that was bootstrapped again may have given the same fencing token to another leader. It refuses
+  // a client that names its cluster. Retries in the background read the token again, whatever the client is.
+  if (!lost && connections_.memory().id() != "any") claim.index = index_;
   connections_.resume();  // stop() may have come just as the acquisition succeeded.
   const auto endSession = [&] {
     session.reset();  // This only stops the renewals.
@@ -208,6 +199,7 @@ bool Contender::release() {
     const bool clusterResponded = claim.next == Claim::Step::DeleteSession;
     // Programs release a lock at its loss, while their work is still stopping, so that lock keeps its delay.
     if (lost && purpose_ == KeptSession::Purpose::OneLock) claim.next = Claim::Step::DeleteSession;
+    claim.index = {};
     finish(claim, clusterResponded ? Settle::TryNow : Settle::InBackground);
   };
   // A lost lock expires anyway, so its release gets little time, and a failure is no error.
@@ -237,7 +229,6 @@ void Contender::stop() {
   if (!own_->acquiring) return;
   connections_.abort();
   if (const auto creation = own_->creation.lock()) creation->abort();
-  if (own_->watch) own_->watch->connections().abort();
 }
 
 bool Contender::held() const {

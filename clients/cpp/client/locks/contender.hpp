@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "clients/cpp/client/kept_session.hpp"
-#include "clients/cpp/client/locks/release_watch.hpp"
 #include "clients/cpp/client/locks/releases.hpp"
 
 namespace clusterkit {
@@ -54,24 +53,20 @@ class Contender {
     // The mutex guards the members below, which only the caller's thread replaces.
     std::mutex mutex;
     std::unique_ptr<KeptSession> session;
-    std::optional<ReleaseWatch> watch;
     std::weak_ptr<Connections> creation;  // These connections are creating a session.
     bool acquiring = false;
   };
 
-  Duration limit() const;
+  Duration limit(Duration wait = {}) const;
   Claim::Step freeingStep() const;
   void beginSession();
   std::unique_ptr<KeptSession> takeSession();
   void abandonSession(Settle how);
   void finish(Claim claim, Settle how);
-  void beginAcquisition();
-  void endAcquisition();
-  void beginWatch();
-  void endWatch();
-  Attempt attempt(const std::string& value);
-  void awaitRelease(MonotonicTime until);
-  bool contend(const std::string& value, MonotonicTime until);
+  void setAcquiring(bool acquiring);
+  http::ClientAnswer requestLock(std::optional<MonotonicTime> waitUntil);
+  Attempt attempt(const std::string& value, std::optional<MonotonicTime> waitUntil);
+  bool contend(const std::string& value, std::optional<MonotonicTime> until);
   bool contendThroughOutages(const std::string& value, Duration wait);
 
   const std::vector<std::string> addresses_;
@@ -80,9 +75,8 @@ class Contender {
   const Access access_;
   const Duration timeout_;
   const KeptSession::Purpose purpose_;
-  Connections connections_;               // stop() aborts these connections during acquire().
-  std::optional<MonotonicTime> delayed_;  // Nobody can acquire the lock before this time.
-  MonotonicTime last_;                    // No request of acquire() runs much beyond this time.
+  Connections connections_;  // stop() aborts these connections during acquire().
+  MonotonicTime last_;       // No request of acquire() runs much beyond this time.
   std::atomic<LogIndex> index_ = LogIndex();
   std::atomic<bool> stopped_ = false;
   PerProcess<Own> own_;

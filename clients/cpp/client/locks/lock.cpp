@@ -23,6 +23,8 @@ bool Lock::acquire(Duration wait) { return parts_->contender.acquire("", wait); 
 
 bool Lock::release() { return parts_->contender.release(); }
 
+void Lock::stop() { parts_->contender.stop(); }
+
 bool Lock::held() const { return parts_->contender.held(); }
 
 LogIndex Lock::index() const { return parts_->contender.index(); }

@@ -20,14 +20,36 @@ using namespace std::chrono_literals;
 // The thread repeats its requests for this long, and pauses briefly before it starts again.
 constexpr Duration kRound = 10s, kRoundPause = 100ms;
 
-// Returns the fencing token with which the session holds the key, or 0. The token of the acquisition would
-// not do: it may be unknown, and a cluster that was bootstrapped again may have given it to another leader.
+// Returns the fencing token with which the session holds the key, or 0.
 LogIndex findIndex(Connections& connections, const Claim& claim, MonotonicTime until, Duration silence) {
   const http::ClientAnswer response = ask(
       connections, {.target = "/v1/kv/" + http::percentEncode(claim.key), .silence = silence}, until, {404});
   const std::string* holder = response.headers.find(http::kLockSessionHeader);
   if (holder == nullptr || *holder != claim.session) return {};
   return LogIndex(response.number(http::kLockIndexHeader).value_or(0));
+}
+
+// This refusal says nothing about the lock, so a request with a new idempotency key must follow.
+void requireOutcome(const http::ClientAnswer& response) {
+  if (response.status != 409) return;
+  if (const auto refusal = http::parseErrorResponse(response);
+      refusal && refusal->code == "idempotency_expired")
+    throw OutageError(refusal->code, refusal->message, Applied::Unknown);
+}
+
+// The request names the candidate's value, because it may itself win the election for a moment.
+void endCampaign(Connections& connections, Claim& claim, MonotonicTime until) {
+  NodeRequest request = acquisitionOf(claim, hex64(random64()) + hex64(random64()), 0s);
+  request.silence = kCleanupTimeout;
+  try {
+    const http::ClientAnswer response = ask(connections, request, until, {409});
+    requireOutcome(response);
+    claim.next = response.status == 409 ? Claim::Step::DeleteSession : Claim::Step::DeleteKey;
+  } catch (const OutageError&) {
+    throw;
+  } catch (const ClientError&) {
+    claim.next = Claim::Step::DeleteKey;  // That step reads who holds the key.
+  }
 }
 
 bool sendRelease(Connections& connections, const Claim& claim, MonotonicTime until, Duration silence) {
@@ -37,21 +59,30 @@ bool sendRelease(Connections& connections, const Claim& claim, MonotonicTime unt
                       .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}},
                       .silence = silence};
   if (claim.next == Claim::Step::DeleteKey) {
-    const LogIndex index = findIndex(connections, claim, until, silence);
+    const LogIndex index = claim.index ? claim.index : findIndex(connections, claim, until, silence);
     if (!index) return false;
     request.method = http::Method::del;
     request.target = "/v1/kv/" + key + "?lock=" + key + "&lock_index=" + std::to_string(index.value);
   }
   const http::ClientAnswer response = ask(connections, request, until, {404, 409});
-  if (response.status / 100 == 2) return true;
-  // This refusal says nothing about the lock, so a request with a new idempotency key must follow.
-  if (const auto refusal = http::parseErrorResponse(response);
-      refusal && refusal->code == "idempotency_expired")
-    throw OutageError(refusal->code, refusal->message, Applied::Unknown);
-  return false;
+  requireOutcome(response);
+  return response.status / 100 == 2;
 }
 
 }  // namespace
+
+NodeRequest acquisitionOf(const Claim& claim, const std::string& idempotencyKey,
+                          std::optional<Duration> wait) {
+  NodeRequest request{.method = http::Method::put,
+                      .target = "/v1/kv/" + http::percentEncode(claim.key) + "?acquire=" + claim.session,
+                      .body = claim.value,
+                      .headers = {{"Idempotency-Key", idempotencyKey}}};
+  if (!wait) return request;
+  request.target +=
+      "&wait=" + std::to_string(std::chrono::ceil<std::chrono::milliseconds>(*wait).count()) + "ms";
+  request.silence += *wait;
+  return request;
+}
 
 bool freeLock(Connections& connections, Claim& claim, MonotonicTime until, Duration silence) {
   try {
@@ -76,6 +107,8 @@ bool settle(Connections& connections, Claim& claim, MonotonicTime until) {
              .target = "/v1/sessions/" + claim.session,
              .silence = kCleanupTimeout},
             until, {404});
+      else if (claim.next == Claim::Step::EndCampaign)
+        endCampaign(connections, claim, until);
       else
         freeLock(connections, claim, until, kCleanupTimeout);
     } catch (const OutageError&) {

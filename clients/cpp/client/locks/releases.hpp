@@ -16,15 +16,28 @@ namespace clusterkit {
 // A Claim is what the cluster may still have of one session that is no longer renewed. Its requests name the
 // session, or the fencing token that it holds now, so they cannot affect a later acquisition.
 struct Claim {
-  enum class Step : std::uint8_t { ReleaseLock, DeleteKey, DeleteSession };
+  enum class Step : std::uint8_t {
+    ReleaseLock,  // This also ends a wait for the lock.
+    EndCampaign,  // This finds out whether a wait without a response has won, and prevents a later victory.
+    DeleteKey,    // This ends the term of a leader.
+    DeleteSession,
+  };
 
   std::string key, session;
   // The lock is freed first, because deleting a session that holds it starts the lock delay.
   Step next = Step::DeleteSession;
+  std::string value = {};  // An acquisition writes this to the key.
+  LogIndex index = {};     // If this is set, it is the session's fencing token, and need not be read.
 };
 
-// Frees the claim's lock, and advances the claim. Returns false if the session did not hold the lock. Throws
-// ClientError. Unless that is an OutageError, the cluster has refused, and the claim is advanced as well.
+// Returns a request that acquires the claim's lock. With `wait`, the request takes its turn in the lock's
+// queue, and waits at most that long.
+NodeRequest acquisitionOf(const Claim& claim, const std::string& idempotencyKey,
+                          std::optional<Duration> wait);
+
+// Takes the step ReleaseLock or DeleteKey, and advances the claim. Returns false if the session did not
+// hold the lock. Throws ClientError. Unless that is an OutageError, the cluster has refused, and the claim is
+// advanced as well.
 bool freeLock(Connections& connections, Claim& claim, MonotonicTime until, Duration silence);
 // Takes the claim's remaining steps. Returns false if the cluster has not responded to all by `until`.
 bool settle(Connections& connections, Claim& claim, MonotonicTime until);

@@ -6,8 +6,11 @@
 #include <atomic>
 #include <clusterkit/registration.hpp>
 #include <clusterkit/service_watch.hpp>
+#include <deque>
+#include <filesystem>
 #include <future>
 
+#include "clients/cpp/client/gzipped.hpp"
 #include "clients/cpp/client/scripted_node.hpp"
 
 namespace clusterkit::test {
@@ -119,6 +122,55 @@ TEST_F(Registering, ClosesWhileTheHealthFunctionHangs) {
   EXPECT_THAT(node.last(), testing::StartsWith("DELETE"));
 }
 
+std::ptrdiff_t entriesOf(const char* directory) {
+  return std::ranges::distance(std::filesystem::directory_iterator(directory));
+}
+
+TEST_F(Registering, SharesThreadsAndDescriptorsAndEndsThemWithTheLastRegistration) {
+  const auto threads = entriesOf("/proc/self/task"), descriptors = entriesOf("/proc/self/fd");
+  std::deque<Registration> all;
+  for (int i = 0; i < 50; ++i)
+    all.emplace_back(nodes, NewService{.name = "web", .id = std::to_string(i)},
+                     RegistrationOptions{.ttl = 1h});
+  EXPECT_LE(entriesOf("/proc/self/task") - threads, 2);
+  EXPECT_LE(entriesOf("/proc/self/fd") - descriptors, 8);
+  all.clear();
+  EXPECT_TRUE(eventually([&] { return entriesOf("/proc/self/task") <= threads; }));
+  EXPECT_TRUE(eventually([&] { return entriesOf("/proc/self/fd") <= descriptors; }));
+}
+
+TEST_F(Registering, KeepsReportingBesideAHangingHealthFunctionAndAFailingInstance) {
+  std::promise<void> end;
+  std::atomic<int> calls = 0;
+  const auto health = [&calls, ended = end.get_future().share()] {
+    if (++calls > 1) ended.wait();
+    return ServiceHealth();
+  };
+  node.on("POST /v1/services/failing", noLeader());
+  const Registration hanging(nodes, {.name = "hanging"}, {.ttl = 60ms, .health = health});
+  std::optional<Registration> failing(std::in_place, nodes, NewService{.name = "failing"});
+  const Registration healthy(nodes, web, {.ttl = 60ms});
+  EXPECT_EQ(failing->lastError().value().code(), "no_leader");
+  EXPECT_TRUE(eventually([&] { return calls == 2; }));
+  EXPECT_TRUE(node.hearsMore("POST /v1/services/web", 3));
+  failing.reset();
+  EXPECT_TRUE(node.hearsMore("POST /v1/services/web", 3));
+  EXPECT_FALSE(healthy.lastError());
+  end.set_value();
+}
+
+TEST_F(Registering, SharesNothingWithARegistrationOfAnotherTokenOrAFormerCluster) {
+  const Registration first(nodes, web, {.ttl = 1h}, {.token = "ann"});
+  const Registration second(nodes, web, {.ttl = 1h}, {.token = "bob"});
+  EXPECT_EQ(http::test::shownBy(node.requests("PUT").back()), "Bearer bob");
+
+  const std::string newCluster = "0000000200010000";
+  node.setCluster(newCluster);
+  node.on("GET /v1/access/self", http::test::refusal(503, "wrong_cluster"));
+  const Registration third(nodes, web, {.ttl = 1h}, {.token = "ann"});
+  EXPECT_EQ(*node.requests("POST").back().headers.find(http::kClusterHeader), newCluster);
+}
+
 TEST_F(Registering, LeavesTheInstanceAloneInTheChildOfAFork) {
   auto registration = std::make_unique<Registration>(nodes, web);
   const pid_t child = ::fork();
@@ -162,8 +214,9 @@ TEST_F(Registering, ServicesUsesAllAddressesUntilTheInstanceIsLocalAgain) {
 }
 
 http::Response listWith(const std::string& id, std::uint64_t index, const std::string& age = "0") {
-  http::Response response = http::jsonResponse(R"({"instances":[{"service":"web","id":")" + id +
-                                               R"(","node":"n1","status":"passing"}],"cursor":"c"})");
+  http::Response response =
+      http::jsonResponse(R"({"instances":[{"service":"web","id":")" + id +
+                         R"(","node":"n1","status":"passing"}],"cursor":"c","full":true})");
   response.position = http::Position{LogIndex(index), Epoch(1)};
   return response.with(http::kAgeHeader, age);
 }
@@ -173,7 +226,7 @@ TEST(WatchedList, ChangesOnlyWithItsContentAndNeverGoesBack) {
   node.on("GET", listWith("a", 10));
   const ServiceWatch watch({node.address()}, "web", {"eu"});
   const ServiceWatch::List first = watch.instances();
-  ASSERT_TRUE(node.hears("GET /v1/services/web?passing=true&tag=eu&since=c&wait=5000ms"));
+  ASSERT_TRUE(node.hears("GET /v1/services/web?passing=true&tag=eu&changes=true&since=c&wait=5000ms"));
   for (const http::Response& response : {listWith("a", 11), listWith("old", 9)}) {
     node.on("GET", response);
     ASSERT_TRUE(node.hearsMore("GET", 2));
@@ -188,6 +241,39 @@ TEST(WatchedList, ChangesOnlyWithItsContentAndNeverGoesBack) {
   node.on("GET", listWith("left behind", 99));
   ASSERT_TRUE(node.hearsMore("GET", 2));
   EXPECT_EQ(watch.instances(), restored);
+}
+
+TEST(WatchedList, AppliesChangesToACompressedListAndStaysFreshWithoutThem) {
+  ScriptedNode node;
+  const std::string target = "GET /v1/services/web?passing=true&changes=true";
+  const auto instance = [](const std::string& id) {
+    return R"({"service":"web","node":"n1","status":"passing","id":")" + id + "\"}";
+  };
+  const std::string list =
+      gzipped(R"({"cursor":"1","full":true,"instances":[)" + instance("b") + "," + instance("c") + "]}");
+  node.on("GET", http::jsonResponse(list).with("Content-Encoding", "gzip"));
+  http::Response unchanged;
+  unchanged.status = 204;
+  node.on(target + "&since", unchanged);
+  EXPECT_EQ(Services({node.address()}).find("web").size(), 2u);
+  const ServiceWatch watch({node.address()}, "web");
+  const ServiceWatch::List first = watch.instances();
+  for (const http::Request& request : node.requests("GET"))
+    EXPECT_NE(request.headers.find("Accept-Encoding"), nullptr);
+
+  node.on(target + "&since=1", R"({"cursor":"2","full":false,"instances":[)" + instance("a") +
+                                   R"(],"removed":[{"node":"n1","id":"c"},{"node":"n2","id":"b"}]})");
+  const ServiceWatch::List second = watch.waitForChange(first, 1min);
+  ASSERT_NE(second, nullptr);
+  using testing::Field;
+  EXPECT_THAT(*second, testing::ElementsAre(Field(&Service::id, "a"), Field(&Service::id, "b")));
+  EXPECT_THAT(*first, testing::ElementsAre(Field(&Service::id, "b"), Field(&Service::id, "c")));
+
+  EXPECT_EQ(watch.age(), Duration::max());
+  node.on(target + "&since=2", unchanged.with(http::kAgeHeader, "0"));
+  EXPECT_TRUE(eventually([&] { return watch.age() < 1h; }));
+  EXPECT_EQ(watch.instances(), second);
+  EXPECT_FALSE(watch.lastError());
 }
 
 TEST(WatchedList, KeepsItsListAndReportsItsAgeInAnOutage) {

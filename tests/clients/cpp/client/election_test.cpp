@@ -50,6 +50,65 @@ TEST_F(Contending, LockWithATtlOfZeroIsHeldUntilItIsReleased) {
   EXPECT_EQ(node.count("POST /v1/sessions/s1/renew"), 0u);
 }
 
+TEST_F(Contending, LockWaitsAtTheNodeWithOneSessionAndWatchesNothing) {
+  node.on("PUT /v1/kv/k?acquire", http::test::refusal(409, "locked"));
+  Lock lock(nodes, "k", {.ttl = 1h});
+  auto acquired = std::async(std::launch::async, [&] { return lock.acquire(1h); });
+  EXPECT_TRUE(node.hears("PUT /v1/kv/k?acquire=s1&wait="));
+  node.on("PUT /v1/kv/k?acquire", http::test::refusal(409, "idempotency_expired"));
+  EXPECT_TRUE(node.hearsMore("PUT /v1/kv/k?acquire=s1&wait=", 5));
+  node.on("PUT /v1/kv/k?acquire", lockedKey("{}", 7));
+  EXPECT_TRUE(acquired.get());
+  const std::vector<http::Request> sent = node.requests("PUT");
+  EXPECT_EQ(node.count("PUT /v1/kv/k?acquire=s1&wait="), sent.size());
+  EXPECT_NE(*sent.front().headers.find("Idempotency-Key"), *sent.back().headers.find("Idempotency-Key"));
+  EXPECT_EQ(node.count("POST /v1/sessions?"), 1u);
+  EXPECT_EQ(node.count("GET /v1/watch"), 0u);
+}
+
+TEST_F(Contending, LockPausesAfterARefusalThatComesEarly) {
+  node.on("PUT /v1/kv/k?acquire", http::test::refusal(409, "locked"));
+  EXPECT_FALSE(Lock(nodes, "k").acquire(400ms));
+  EXPECT_LE(node.count("PUT /v1/kv/k?acquire"), 3u);
+  EXPECT_EQ(node.count("PUT /v1/kv/k?release"), 0u);
+  EXPECT_EQ(node.last(), "DELETE /v1/sessions/s1? ");
+}
+
+TEST_F(Contending, LockIsAcquiredAtANodeThatDoesNotKnowTheWait) {
+  node.on("PUT /v1/kv/k?acquire=s1&wait", http::test::refusal(400, "invalid"));
+  EXPECT_TRUE(Lock(nodes, "k").acquire(1min));
+  node.on("PUT /v1/kv/k?acquire", http::test::refusal(400, "invalid"));
+  EXPECT_EQ(errorCodeOf([&] { Lock(nodes, "k").acquire(1min); }), "invalid");
+}
+
+TEST_F(Contending, StoppedLockReleasesWhatItsWaitMayHaveAcquired) {
+  node.on("PUT /v1/kv/k?acquire", noLeader());
+  Lock lock(nodes, "k", {}, {.timeout = 1h});
+  auto acquired = std::async(std::launch::async, [&] { return lock.acquire(1h); });
+  EXPECT_TRUE(node.hears("PUT /v1/kv/k?acquire"));
+  lock.stop();
+  EXPECT_FALSE(acquired.get());
+  ASSERT_TRUE(node.hears("DELETE /v1/sessions/s1"));
+  EXPECT_EQ(node.count("PUT /v1/kv/k?release=s1"), 1u);
+}
+
+TEST_F(Contending, StoppedElectionEndsItsWaitAndResignsOnlyIfThatHasWon) {
+  const std::string lastAttempt = "PUT /v1/kv/k?acquire=s1&wait=0ms ann";
+  node.on("PUT /v1/kv/k?acquire", noLeader());
+  for (const bool hasWon : {false, true}) {
+    node.on(lastAttempt, hasWon ? lockedKey("{}", 7) : http::test::refusal(409, "locked"));
+    const std::size_t sessions = node.count("POST /v1/sessions?"), attempts = node.count("PUT");
+    Election election(nodes, "k", {}, {.timeout = 1h});
+    auto won = std::async(std::launch::async, [&] { return election.campaign("ann", 1h); });
+    EXPECT_TRUE(node.hears("PUT", attempts + 1));
+    election.stop();
+    EXPECT_FALSE(won.get());
+    ASSERT_TRUE(node.hears("DELETE /v1/sessions/s1", sessions + 1));
+    EXPECT_GT(node.count(lastAttempt), sessions);
+    EXPECT_EQ(node.count(fencedDelete), hasWon ? 1u : 0u);
+  }
+}
+
 TEST_F(Contending, LockReportsItsLossWhileARenewalHangs) {
   const TempDir directory;
   directory.write("token", "t");
@@ -133,6 +192,7 @@ TEST_F(Contending, ElectionCampaignsWithItsValueAndResignsWithAFencedDelete) {
   EXPECT_FALSE(election.leads());
   EXPECT_EQ(election.fence().number, 7u);
   EXPECT_EQ(node.count(fencedDelete), 1u);
+  EXPECT_EQ(node.count("GET /v1/kv/k"), 0u);
   EXPECT_EQ(node.last(), "DELETE /v1/sessions/s1? ");
 }
 
@@ -143,7 +203,8 @@ TEST_F(Contending, ElectionResignsALostTermBeforeItCampaignsAgain) {
   node.on("POST /v1/sessions?", R"({"id":"s2"})");
   ASSERT_TRUE(election.campaign("bob", 1min));
   EXPECT_TRUE(node.hears(fencedDelete));
-  EXPECT_EQ(node.count("PUT /v1/kv/k?acquire=s2 bob"), 1u);
+  EXPECT_EQ(node.count("PUT /v1/kv/k?acquire=s2&wait="), 1u);
+  EXPECT_EQ(node.requests("PUT /v1/kv/k?acquire=s2").at(0).body, "bob");
 }
 
 TEST_F(Contending, ElectionKeepsTheKeyOfAnotherLeaderWithTheSameFencingToken) {
@@ -190,7 +251,7 @@ TEST_F(Contending, DestroyingAnElectionEndsACampaignOnAnotherThread) {
   node.on("PUT /v1/kv/k?acquire", http::test::refusal(409, "locked"));
   auto election = std::make_unique<Election>(nodes, "k");
   auto won = std::async(std::launch::async, [&same = *election] { return same.campaign("ann", 1h); });
-  EXPECT_TRUE(node.hears("GET /v1/watch", 2));
+  EXPECT_TRUE(node.hears("PUT /v1/kv/k?acquire", 2));
   election.reset();
   EXPECT_FALSE(won.get());
   EXPECT_GE(node.count("DELETE /v1/sessions/s1"), 1u);
