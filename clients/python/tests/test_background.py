@@ -10,7 +10,10 @@ import clusterkit
 import clusterkit.aio
 from clusterkit.background.scheduler import Scheduler
 from clusterkit.background.timetable import Timetable
+from clusterkit.discovery.report_limit import MAX_REQUESTS, ReportLimit
 from clusterkit.forks import PerProcess
+from clusterkit.messages import NoAnswer, Request
+from clusterkit.plans import Ask, Until
 from fake_locks import Locks
 from fake_node import Asked, Reply
 from story import TIMEOUT, Gate, Story
@@ -34,6 +37,19 @@ class TimetableTest(unittest.TestCase):
             table.add(item, 1)
             table.remove(item)
         self.assertLessEqual(len(table._heap), 2)
+
+
+class ReportLimitTest(unittest.TestCase):
+    def test_a_request_waits_for_its_turn_as_long_as_the_node_responds(self) -> None:
+        def report():
+            yield Ask("node", Request("POST", "/"), 1)
+
+        limit = ReportLimit()
+        first, *others, second_last, last = plans = [limit.apply(report()) for _ in range(MAX_REQUESTS + 2)]
+        self.assertEqual([type(next(plan)) for plan in plans], [Ask] * MAX_REQUESTS + [Until] * 2)
+        self.assertRaises(StopIteration, next, first)
+        self.assertEqual((type(next(second_last)), type(next(last))), (Ask, Until))
+        self.assertRaises(NoAnswer, next, last)
 
 
 class BackgroundStory(Story):
@@ -131,7 +147,7 @@ class AsyncioTest(BackgroundStory, unittest.IsolatedAsyncioTestCase):
                 await services.register("web", id=str(id), ttl=TTL)
             await asyncio.sleep(0)
             timers = [timer for timer in asyncio.get_running_loop()._scheduled if not timer.cancelled()]
-            self.assertEqual(len(timers), 1)
+            self.assertLessEqual(len(timers), 1)  # A timer that is due has left this list.
             self.make_reports_due()
             await asyncio.to_thread(self.eventually, lambda: len(set(self.reports())) == 30)
             self.assertLessEqual(len(services._calls._here().connections._sockets), 3)

@@ -96,6 +96,16 @@ class LockQueueTest(LockStory):
             self.assertEqual(grant.locks.applied, GIVEN_UP)
             self.assertIsInstance(waiting.exception(TIMEOUT), clusterkit.Closed)
 
+    def test_gives_up_a_grant_that_arrives_as_closing_ends_its_session(self) -> None:
+        def close(_: int) -> bool:
+            self.cluster.close()
+            self.skipped += 3600
+            return False
+
+        with mock.patch("clusterkit.session.Session.hold", side_effect=close):
+            self.assertRaises(clusterkit.Closed, self.cluster.lock("job").acquire)
+        self.assertEqual(self.locks.applied, GIVEN_UP)
+
     def test_ctrl_c_and_a_signal_handler_that_closes_give_up_a_grant(self) -> None:
         def interrupt() -> None:
             signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)

@@ -214,6 +214,7 @@ class Term:
             try:
                 if (yield from self._take(session, timeout, wait if waits else None)):
                     return True
+                yield from self._give_up()  # The session was lost, perhaps because the client is closing.
                 continue
             except ClusterKitError as refusal:
                 if refusal.code in _REFUSALS:

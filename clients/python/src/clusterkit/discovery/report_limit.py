@@ -20,6 +20,7 @@ class _Queue:
         self._mutex, self._process = threading.RLock(), Process()
         self._waiting: OrderedDict[Flag, None] = OrderedDict()
         self._admitted = 0
+        self.responses = 0
 
     def join(self, turn: Flag) -> None:
         with self._mutex:
@@ -46,7 +47,11 @@ class ReportLimit:
         self._queues: PerProcess[dict[Address, _Queue]] = PerProcess(dict)
 
     def apply(self, plan: Plan[None]) -> Plan[None]:
-        """Returns a plan whose requests first wait for their turn, each for as long as its timeout."""
+        """Returns a plan whose requests first wait for their turn.
+
+        A request gives that up only if its address sends no response for its whole timeout, because the
+        failure makes all calls of the client avoid that node.
+        """
         return intercept(plan, self._take)
 
     def _take(self, step: Step) -> Plan[object]:
@@ -56,10 +61,14 @@ class ReportLimit:
         queue = queues.get(step.address) or queues.setdefault(step.address, _Queue())
         queue.join(turn)
         try:
-            if not turn.is_set():
+            responses = None
+            while not turn.is_set():
+                if responses == queue.responses:
+                    raise NoAnswer(step.address, False, "timed out behind the reports of other instances")
+                responses = queue.responses
                 yield Until(turn, turn.is_set, step.timeout)
-            if not turn.is_set():
-                raise NoAnswer(step.address, False, "timed out behind the reports of other instances")
-            return (yield step)
+            response = yield step
+            queue.responses += 1
+            return response
         finally:
             queue.leave(turn)
