@@ -1,14 +1,11 @@
 // The lists of catalog, health and agent: filters, names in any case, and responses that clients share.
-#include <Poco/InflatingStream.h>
-#include <Poco/StreamCopier.h>
-
 #include <functional>
-#include <sstream>
 #include <vector>
 
 #include "cluster/codec/token_text.hpp"
 #include "consul_fixture.hpp"
 #include "http/common/query.hpp"
+#include "http/support/gunzipped.hpp"
 #include "support/eventually.hpp"
 
 namespace clusterkit::consul {
@@ -170,12 +167,15 @@ TEST_F(ConsulLists, ALongListIsCompressedForClientsThatAcceptIt) {
   EXPECT_EQ(small.header("Content-Encoding"), "gzip");
   EXPECT_EQ(plain.header("Content-Encoding"), "");
   EXPECT_LT(small.body.size() * 5, plain.body.size());
-  std::istringstream bytes(small.body);
-  Poco::InflatingInputStream inflating(bytes, Poco::InflatingStreamBuf::STREAM_GZIP);
-  std::string inflated;
-  Poco::StreamCopier::copyToString(inflating, inflated);
-  EXPECT_EQ(inflated, plain.body);
+  EXPECT_EQ(http::test::gunzipped(small.body), plain.body);
   EXPECT_EQ(encoded("none", "gzip").body, "[]");
+}
+
+TEST_F(ConsulLists, AListOfKeysIsCompressedButNotOneValue) {
+  ASSERT_EQ(request("PUT", "kv/a", std::string(100'000, 'x')).status, 200);
+  EXPECT_EQ(request("GET", "kv/a?recurse", "", http::test::kAcceptGzip).header("Content-Encoding"), "gzip");
+  for (const char* target : {"kv/a", "kv/a?raw"})
+    EXPECT_EQ(request("GET", target, "", http::test::kAcceptGzip).header("Content-Encoding"), "") << target;
 }
 
 }  // namespace

@@ -25,6 +25,8 @@ inline bool isIndexed(const ClusterState& state) {
     changing.insert(one.service);
     if (index.changedAt.find(lostSpellingKey(one.service))) changing.insert(lostSpellingKey(one.service));
   }
+  for (const auto& log : index.instanceChanges)
+    if (log.weight == 0 || log.weight != findInstances(state, {log.key}).size()) return false;
   return index.byName.size() == services && index.byCheck.size() == checks &&
          index.changedAt.size() == changing.size();
 }
