@@ -19,8 +19,8 @@ bool hasSameHost(const NodeSpec& a, const NodeSpec& b) {
   return hostIn(a.httpAddress) == hostIn(b.httpAddress);
 }
 
-// Instances show the address and zone of their node, and why it fails. That reason can change while the node's
-// condition stays critical.
+// Instances show the address and zone of their node, and why it fails. That reason can change while the
+// node's condition stays critical.
 bool changesItsInstances(const NodeRecord& before, const NodeRecord& after, bool staysCritical) {
   return before.spec.httpAddress != after.spec.httpAddress || before.spec.zone != after.spec.zone ||
          (staysCritical && before.status != after.status && !(isLive(before.status) && isLive(after.status)));

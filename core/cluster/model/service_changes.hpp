@@ -13,8 +13,8 @@
 
 namespace clusterkit {
 
-// Describes a change or the removal of an instance whose record was `before`. The record itself stays the same
-// if the instance's node has changed.
+// Describes a change or the removal of an instance whose record was `before`. The record itself stays the
+// same if the instance's node has changed.
 InstanceChange changeOf(const ServiceRecord& before);
 InstanceChange additionOf(const ServiceRecord& added);
 
