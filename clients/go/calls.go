@@ -124,7 +124,8 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 // shareOf returns the time for one attempt, so that a frozen node leaves time for the others.
 func (c *calls) shareOf(ctx context.Context, timeout time.Duration) time.Duration {
 	shares := len(c.bases)
-	for count := c.endpoints.Count(); shares < count && shares < 3; { // Learned members do not make the shares tiny.
+	// Learned members do not make the shares tiny.
+	for count := c.endpoints.Count(); shares < count && shares < 3; {
 		shares++
 	}
 	share := timeout / time.Duration(shares)

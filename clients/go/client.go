@@ -193,8 +193,8 @@ func (c *Client) sleepUntil(ctx context.Context, at time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// renewalTime returns when something with this TTL is renewed next. That is after a third of the TTL, or up to a
-// fifth of that period earlier, so that many renewals share one wake-up.
+// renewalTime returns when something with this TTL is renewed next. That is after a third of the TTL, or up
+// to a fifth of that period earlier, so that many renewals share one wake-up.
 func renewalTime(last, ttl time.Duration) time.Duration { return (last + ttl/3).Truncate(ttl / 15) }
 
 // A signal wakes one goroutine. It is kept while that goroutine is busy.

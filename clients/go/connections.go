@@ -27,13 +27,16 @@ const (
 	largeBody        = 1 << 20
 	indexHeader      = "X-ClusterKit-Index"
 
-	// Many polls can end at the same moment, and each needs its connection again. A node allows this many by default.
+	// Many polls can end at the same moment, and each needs its connection again. A node allows this many by
+	// default.
 	maxIdleConnections = 1024
-	// This many requests of a limited pool are under way at one node. The others wait within their time limit.
+	// This many requests of a limited pool are under way at one node. The others wait within their time
+	// limit.
 	maxPooledConnections = 32
 )
 
-// A pool is a set of connections. The periodic requests have limited ones, because thousands can be due at once.
+// A pool is a set of connections. The periodic requests have limited ones, because thousands can be due at
+// once.
 type pool int
 
 const (

@@ -165,7 +165,8 @@ func (e *Election) Observe(ctx context.Context) (*Stream[Leader], error) {
 	return newStream[Leader](ctx, e.client.calls, []Leader{from.last}, from)
 }
 
-// A leaderSource watches the key. It reads the key after a write, because a watch does not tell who holds the lock.
+// A leaderSource watches the key. It reads the key after a write, because a watch does not tell who holds the
+// lock.
 type leaderSource struct {
 	key      string
 	watch    watchSource

@@ -89,8 +89,8 @@ func (l instanceList) equals(other instanceList) bool {
 	return true
 }
 
-// A ServiceList is the list of a [ServiceWatch] at one moment, ordered by node and then by ID. It never changes, so
-// goroutines may share it, and getting it copies nothing. The zero value is an empty list.
+// A ServiceList is the list of a [ServiceWatch] at one moment, ordered by node and then by ID. It never
+// changes, so goroutines may share it, and getting it copies nothing. The zero value is an empty list.
 type ServiceList struct{ instances instanceList }
 
 // Len returns the number of instances.
@@ -195,7 +195,8 @@ func (m listMatch) follow(later instanceList) listMatch {
 
 func (m listMatch) isSame() bool { return m.matched == len(m.list) && m.matched == len(m.known) }
 
-// copyList returns a new slice. Its instances share Tags and Meta with the equal ones in known, and nothing else.
+// copyList returns a new slice. Its instances share Tags and Meta with the equal ones in known, and nothing
+// else.
 func (m listMatch) copyList() []Instance {
 	copies := make([]Instance, len(m.list))
 	for place := 0; place < len(copies); {

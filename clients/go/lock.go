@@ -14,7 +14,8 @@ const (
 	defaultLockTTL    = 15 * time.Second
 	lockIndexHeader   = "X-ClusterKit-Lock-Index"
 	lockSessionHeader = "X-ClusterKit-Lock-Session"
-	maxLockWait       = 5 * time.Second // A waiter repeats its request after this long, in case its node hangs.
+	// A waiter repeats its request after this long, in case its node hangs.
+	maxLockWait = 5 * time.Second
 )
 
 // LockOptions are the settings of a [Lock] or an [Election]. The zero value is valid.
@@ -41,7 +42,8 @@ type Lock struct {
 
 // Lock waits until it has acquired the lock on a key, and returns it. The lock outlives ctx. Lock keeps
 // waiting while the cluster has no quorum or no node responds. Waiters get the lock in the order in which
-// they have asked. A change of the cluster's leader may reorder them, and a waiter that is cut off loses its place.
+// they have asked. A change of the cluster's leader may reorder them, and a waiter that is cut off loses its
+// place.
 //
 // When ctx ends, the error matches that of ctx, and also [ErrLocked] if the lock was not free, or else
 // [ErrCanceled]. A permanent error, such as [ErrForbidden], ends the wait at once.
@@ -50,8 +52,9 @@ func (c *Client) Lock(ctx context.Context, key string, options LockOptions) (*Lo
 	return taker.await(ctx)
 }
 
-// TryLock is like [Client.Lock], but does not wait for the lock, and takes a free lock even if others are waiting.
-// It fails with [ErrLocked] if the lock is not free, and like any request if the cluster is unavailable.
+// TryLock is like [Client.Lock], but does not wait for the lock, and takes a free lock even if others are
+// waiting. It fails with [ErrLocked] if the lock is not free, and like any request if the cluster is
+// unavailable.
 func (c *Client) TryLock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
 	taker := lockTaker{client: c, key: key, options: options}
 	defer taker.endSession()
@@ -228,7 +231,8 @@ func (t *lockTaker) sessionLost() *Error {
 	return failure
 }
 
-// endSession frees what no Lock has taken over. It returns a refusal if it has learned that the lock is not free.
+// endSession frees what no Lock has taken over. It returns a refusal if it has learned that the lock is not
+// free.
 func (t *lockTaker) endSession() *Error {
 	if t.session == nil {
 		return nil

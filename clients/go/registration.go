@@ -33,8 +33,8 @@ type RegistrationOptions struct {
 
 // A Registration keeps a service instance registered until it is closed. A goroutine reports the program's
 // health, and registers the instance again if the node has lost it, the node was replaced, or the cluster was
-// restored. It retries every failure. The registrations of a client share one timer, and up to 32 connections to
-// each node.
+// restored. It retries every failure. The registrations of a client share one timer, and up to 32 connections
+// to each node.
 type Registration struct {
 	client   *Client
 	instance instanceRef

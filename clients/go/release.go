@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// A releaseStep makes sure that a session does not hold a lock. It returns when that is decided, or ctx has ended.
+// A releaseStep makes sure that a session does not hold a lock. It returns when that is decided, or ctx has
+// ended.
 type releaseStep func(ctx context.Context)
 
 // cleanupRequestTimeout is shared by up to three addresses, so a frozen node costs little.
@@ -25,8 +26,8 @@ func (s *session) releaseStep(key string) releaseStep {
 	}
 }
 
-// withdrawalStep is the releaseStep after an abandoned wait. A request that does not wait replaces the abandoned one,
-// so no grant can follow its response. If the lock is not free, onRefusal gets that response.
+// withdrawalStep is the releaseStep after an abandoned wait. A request that does not wait replaces the
+// abandoned one, so no grant can follow its response. If the lock is not free, onRefusal gets that response.
 func (s *session) withdrawalStep(key string, value []byte, onRefusal func(*Error)) releaseStep {
 	return func(ctx context.Context) {
 		var err error
@@ -43,8 +44,8 @@ func (s *session) withdrawalStep(key string, value []byte, onRefusal func(*Error
 	}
 }
 
-// end stops the renewals, runs release unless that is nil, and then deletes the session. It waits for that only
-// briefly. The attempts continue until the cluster has decided or the client is closed.
+// end stops the renewals, runs release unless that is nil, and then deletes the session. It waits for that
+// only briefly. The attempts continue until the cluster has decided or the client is closed.
 func (s *session) end(release releaseStep) {
 	s.term.Cancel()
 	done := make(chan struct{})

@@ -15,8 +15,8 @@ import (
 const maxServiceLag = 2 * time.Second
 
 // A ServiceWatch has the passing instances of a service, which a goroutine keeps up to date. After the first
-// list, nodes send only its changes. The list never goes back to an older state, except that it follows a restore
-// of the cluster. In an outage, the watch keeps the last list and retries; [ServiceWatch.Age] and
+// list, nodes send only its changes. The list never goes back to an older state, except that it follows a
+// restore of the cluster. In an outage, the watch keeps the last list and retries; [ServiceWatch.Age] and
 // [ServiceWatch.Problem] show that.
 type ServiceWatch struct {
 	client *Client
@@ -81,9 +81,9 @@ func (w *ServiceWatch) Instances() []Instance {
 // Wait or Instances. The order of known does not matter. Wait keeps waiting through outages. It fails with
 // [ErrCanceled] when ctx or the watch ends, and with [ErrClosed] when the client is closed.
 //
-// The result is a new slice that shares nothing with the watch, so the program may sort, filter or change it. An
-// instance that is unchanged shares its Tags and Meta with the one in known. [ServiceWatch.Instances] copies those
-// too, which costs several times as much.
+// The result is a new slice that shares nothing with the watch, so the program may sort, filter or change it.
+// An instance that is unchanged shares its Tags and Meta with the one in known. [ServiceWatch.Instances]
+// copies those too, which costs several times as much.
 func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, error) {
 	instances, changed := w.current()
 	match := instances.match(known)
@@ -97,14 +97,15 @@ func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, 
 	return match.copyList(), nil
 }
 
-// List returns the list without copying it, so a program can call it for each of its own requests. It sends no
-// request, and returns the last list after the watch has ended.
+// List returns the list without copying it, so a program can call it for each of its own requests. It sends
+// no request, and returns the last list after the watch has ended.
 func (w *ServiceWatch) List() ServiceList {
 	instances, _ := w.current()
 	return ServiceList{instances}
 }
 
-// WaitList is like [ServiceWatch.Wait], but does not copy the list. Prefer it for a service with many instances.
+// WaitList is like [ServiceWatch.Wait], but does not copy the list. Prefer it for a service with many
+// instances.
 func (w *ServiceWatch) WaitList(ctx context.Context, known ServiceList) (ServiceList, error) {
 	for {
 		instances, changed := w.current()
@@ -205,7 +206,8 @@ func (w *ServiceWatch) take(in *response, update serviceUpdate, madeAt time.Dura
 	if !in.stamp().mayReplace(w.position) {
 		return nodeIsBehind(NoChange)
 	}
-	w.position, w.cursor = in.stamp(), or(update.Cursor, w.cursor) // The update is empty if nothing has changed.
+	// The update is empty if nothing has changed.
+	w.position, w.cursor = in.stamp(), or(update.Cursor, w.cursor)
 	instances, differs := w.instances.after(update)
 	age, isKnown := in.age()
 

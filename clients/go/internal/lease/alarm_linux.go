@@ -9,7 +9,8 @@ import (
 
 const absoluteTime = 1 // TFD_TIMER_ABSTIME
 
-// A kernelAlarm is a timerfd on the clock that counts a suspend. Its goroutine sleeps in the runtime's network poller.
+// A kernelAlarm is a timerfd on the clock that counts a suspend. Its goroutine sleeps in the runtime's
+// network poller.
 type kernelAlarm struct {
 	descriptor uintptr
 	file       *os.File

@@ -1,5 +1,5 @@
-// Package lease has what makes a lease safe: a clock that counts a suspend, timers and a context on this clock, and
-// the rules of a worker.
+// Package lease has what makes a lease safe: a clock that counts a suspend, timers and a context on this
+// clock, and the rules of a worker.
 package lease
 
 import (

@@ -7,8 +7,8 @@ import (
 )
 
 // Timers are the timers of one client. Unlike those of the package time, they count a suspend. They share one
-// goroutine and one alarm, which exist only while a timer is pending, or was recently. Timers are safe for concurrent
-// use.
+// goroutine and one alarm, which exist only while a timer is pending, or was recently. Timers are safe for
+// concurrent use.
 type Timers struct {
 	clock    Clock
 	newAlarm func() alarm
@@ -75,7 +75,8 @@ func (t *Timer) Stop() {
 	}
 	wasFirst := t.place == 0
 	heap.Remove(&owner.pending, t.place)
-	if wasFirst && len(owner.pending) > 0 { // The goroutine outlasts the last timer, because another usually follows.
+	// The goroutine outlasts the last timer, because another usually follows.
+	if wasFirst && len(owner.pending) > 0 {
 		owner.alarm.set(owner.pending[0].at)
 	}
 }
