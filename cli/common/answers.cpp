@@ -1,12 +1,8 @@
 #include "cli/common/answers.hpp"
 
-#include <utility>
-
-#include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "cli/output/words.hpp"
 #include "http/client/error_response.hpp"
-#include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 
@@ -64,41 +60,26 @@ std::string listCell(const JsonBody& object, const std::string& field) {
   return texts.empty() ? "-" : joined(texts);
 }
 
-Table tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns, const char* forEmpty) {
+std::vector<std::string> headingOf(const std::vector<Column>& columns) {
   std::vector<std::string> heading;
   for (const Column& column : columns) heading.emplace_back(column.heading);
-  Table table(heading);
-  for (const JsonBody& row : rows) {
-    Spans cells;
-    for (const Column& column : columns) {
-      const std::string text = cell(row, column.field, forEmpty);
-      const auto size = column.kind == Column::Size ? row.number(column.field) : std::nullopt;
-      cells.push_back(size ? sizeSpan(*size) : column.kind == Column::State ? stateSpan(text) : Span(text));
-    }
-    table.add(std::move(cells));
+  return heading;
+}
+
+Spans rowOf(const JsonBody& object, const std::vector<Column>& columns, const char* forEmpty) {
+  Spans cells;
+  for (const Column& column : columns) {
+    const std::string text = cell(object, column.field, forEmpty);
+    const auto size = column.kind == Column::Size ? object.number(column.field) : std::nullopt;
+    cells.push_back(size ? sizeSpan(*size) : column.kind == Column::State ? stateSpan(text) : Span(text));
   }
+  return cells;
+}
+
+Table tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns, const char* forEmpty) {
+  Table table(headingOf(columns));
+  for (const JsonBody& row : rows) table.add(rowOf(row, columns, forEmpty));
   return table;
-}
-
-std::vector<JsonBody> pagesOf(http::HttpClient& client, const std::string& target, const char* list) {
-  std::vector<JsonBody> all;
-  for (std::string after;;) {
-    const JsonBody page = answerIn(checked(client.get(target + after)));
-    for (JsonBody& one : listIn(page, list)) all.push_back(std::move(one));
-    if (page.flag("has_more") != true) return all;
-    after = "&after=" + http::percentEncode(page.requiredText("next_after"));
-  }
-}
-
-std::optional<std::vector<JsonBody>> shownPages(const Session& session, const std::string& target,
-                                                const char* list) {
-  std::vector<JsonBody> all = pagesOf(session.client, target, list);
-  if (session.output == Output::Table) return all;
-  JsonText json;
-  json.beginObject().key(list).beginArray();
-  for (const JsonBody& one : all) one.write(json);
-  session.out.json(json.endArray().endObject().text());
-  return std::nullopt;
 }
 
 void failAsCutOff(const Session& session, const JsonBody& response) {

@@ -37,14 +37,10 @@ struct Column {
   const char *heading, *field;
   Kind kind = Text;
 };
+std::vector<std::string> headingOf(const std::vector<Column>& columns);
+Spans rowOf(const JsonBody& object, const std::vector<Column>& columns, const char* forEmpty);
 Table tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns,
               const char* forEmpty = "");
-// Fetches all pages of `target`, and returns the items of their array `list`. Changes made meanwhile may or
-// may not be included.
-std::vector<JsonBody> pagesOf(http::HttpClient& client, const std::string& target, const char* list);
-// With --json, prints the array of pagesOf() and returns nothing. Otherwise returns the array.
-std::optional<std::vector<JsonBody>> shownPages(const Session& session, const std::string& target,
-                                                const char* list);
 
 // Throws CommandFailed to say that the node knows no leader. Call it after printing the node's last known
 // state.

@@ -8,6 +8,7 @@
 #include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "cli/common/answers.hpp"
+#include "cli/common/pages.hpp"
 #include "cli/groups/group_screen.hpp"
 #include "cli/groups/task_names.hpp"
 #include "cluster/groups/group.hpp"
@@ -145,8 +146,7 @@ const Arguments& withNames(const Arguments& arguments) {
 
 void listGroups(const Session& session, const Arguments& arguments) {
   const std::string target = "/v1/groups?prefix=" + http::percentEncode(arguments.word(0, ""));
-  if (const auto all = shownPages(session, target + "&limit=1000", "groups"))
-    session.out.table(tableOf(*all, groupColumns()), "no groups");
+  printPages(session, {target + "&limit=1000", "groups"}, groupColumns(), "", "no groups");
 }
 
 void showGroup(const Session& session, const Arguments& arguments) {

@@ -21,7 +21,25 @@ void Printer::table(const Table& table, const std::string& whenEmpty) {
     stream_ << table.text(terminal_);
 }
 
+void Printer::table(const std::vector<std::string>& heading, const RowSource& rows,
+                    const std::string& whenEmpty) {
+  TableLayout layout(terminal_);
+  bool hasRows = false;
+  rows([&](const Spans& row) {
+    layout.measure(
+        std::span(row).first(row.size() - 1));  // The last column is never padded, and may be huge.
+    hasRows = true;
+  });
+  if (!hasRows) return table(Table(heading), whenEmpty);
+  const Spans first = headingRow(heading);
+  layout.measure(first);
+  stream_ << layout.line(first);
+  rows([&](const Spans& row) { stream_ << layout.line(row); });
+}
+
 void Printer::json(std::string_view text) { stream_ << printableJson(text) + "\n"; }
+
+void Printer::partOfJson(std::string_view text) { stream_ << printableJson(text); }
 
 void Printer::flush() { stream_.flush(); }
 

@@ -4,6 +4,7 @@
 #include <iosfwd>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cli/output/span.hpp"
 #include "cli/output/table.hpp"
@@ -22,7 +23,11 @@ class Printer {
   void spans(const Spans& line);
   // Prints the table. For a table without rows, a terminal gets `whenEmpty` instead, if that is not empty.
   void table(const Table& table, const std::string& whenEmpty = {});
-  void json(std::string_view text);  // Prints the text as one line.
+  // Works alike for a table that is too large for memory. It calls `rows` twice. Each row must have as many
+  // cells as the heading, and at least one.
+  void table(const std::vector<std::string>& heading, const RowSource& rows, const std::string& whenEmpty);
+  void json(std::string_view text);        // Prints the text, and ends the line.
+  void partOfJson(std::string_view text);  // Prints whole characters of a line that json() will end.
   void flush();
 
   // Returns the stream, for bytes that must not be escaped.

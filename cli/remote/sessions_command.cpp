@@ -1,14 +1,13 @@
 // `clusterkit sessions`, `session end`, `locks` and `locks resume`.
 #include "cli/common/answers.hpp"
+#include "cli/common/pages.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 
 void sessions(const Session& session, const Arguments&) {
-  if (const auto all = shownPages(session, "/v1/sessions?limit=1000", "sessions"))
-    session.out.table(
-        tableOf(*all, {{"SESSION", "id"}, {"NAME", "name"}, {"TTL", "ttl"}, {"NODE", "node"}}, "-"),
-        "no sessions");
+  printPages(session, {"/v1/sessions?limit=1000", "sessions"},
+             {{"SESSION", "id"}, {"NAME", "name"}, {"TTL", "ttl"}, {"NODE", "node"}}, "-", "no sessions");
 }
 
 void endSession(const Session& session, const Arguments& arguments) {
@@ -19,8 +18,7 @@ void endSession(const Session& session, const Arguments& arguments) {
 void listLocks(const Session& session, const Arguments&) {
   const std::vector<Column> columns{
       {"KEY", "key"}, {"SPACE", "space"}, {"SESSION", "session"}, {"NAME", "name"}, {"INDEX", "index"}};
-  if (const auto all = shownPages(session, "/v1/locks?limit=1000", "locks"))
-    session.out.table(tableOf(*all, columns, "-"), "no locks are held");
+  printPages(session, {"/v1/locks?limit=1000", "locks"}, columns, "-", "no locks are held");
 }
 
 void resumeLocks(const Session& session, const Arguments&) {

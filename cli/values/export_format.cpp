@@ -1,8 +1,12 @@
 #include "cli/values/export_format.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "base/base64.hpp"
+#include "base/json_array_reader.hpp"
 #include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
@@ -14,12 +18,39 @@
 namespace clusterkit::cli {
 namespace {
 
-// Throws JsonError.
-ExportedValue parseExportedValue(const JsonBody& entry, const std::string& prefix) {
-  entry.allowOnly({"key", "flags", "value", "ttl"});
-  if (!entry.has("value")) throw JsonError("field value is missing");
-  const std::string key = prefix + entry.requiredText("key"), ttl = entry.text("ttl").value_or("");
-  auto bytes = fromBase64(entry.text("value").value_or(""));
+// Returns null if the field is absent or null.
+const FlatJsonValue* fieldOfEntry(const FlatJsonObject& entry, std::string_view name) {
+  const auto found = entry.find(name);
+  const bool isAbsent = found == entry.end() || std::holds_alternative<std::nullptr_t>(found->second);
+  return isAbsent ? nullptr : &found->second;
+}
+
+// This and the next two functions throw JsonError.
+std::string textOfEntry(const FlatJsonObject& entry, const std::string& name) {
+  const FlatJsonValue* const field = fieldOfEntry(entry, name);
+  if (field == nullptr) return {};
+  if (const auto* const text = std::get_if<std::string>(field)) return *text;
+  throw JsonError("field " + name + " must be a string");
+}
+
+bool hasFlags(const FlatJsonObject& entry) {
+  const FlatJsonValue* const field = fieldOfEntry(entry, "flags");
+  if (field == nullptr) return false;
+  if (const auto* const flags = std::get_if<std::uint64_t>(field)) return *flags > 0;
+  throw JsonError(std::holds_alternative<std::int64_t>(*field) ? "field flags is out of range"
+                                                               : "field flags must be a whole number");
+}
+
+ExportedValue parseExportedValue(const FlatJsonObject& entry, const std::string& prefix) {
+  static const std::vector<std::string> known{"key", "flags", "value", "ttl"};
+  for (const auto& [name, field] : entry)
+    if (!std::ranges::contains(known, name))
+      throw JsonError("field " + name + " is not known here; allowed: " + joined(known));
+  if (fieldOfEntry(entry, "value") == nullptr) throw JsonError("field value is missing");
+  const std::string key = prefix + textOfEntry(entry, "key");
+  if (key.size() == prefix.size()) throw JsonError("field key is missing");
+  const std::string ttl = textOfEntry(entry, "ttl");
+  auto bytes = fromBase64(textOfEntry(entry, "value"));
   if (!bytes) throw JsonError("the value of " + inQuotes(key) + " is not valid Base64");
   if (key.size() > kMaxKeyBytes)
     throw JsonError("the key " + inQuotes(key) + " has more than " + std::to_string(kMaxKeyBytes) + " bytes");
@@ -30,8 +61,9 @@ ExportedValue parseExportedValue(const JsonBody& entry, const std::string& prefi
   return {key, *std::move(bytes), ttl};
 }
 
-std::vector<JsonBody> parseEntries(std::string_view text, const std::string& name) try {
-  return JsonBody::parseArray(decodeText(text));
+void readEntries(std::istream& in, const std::string& name,
+                 const std::function<void(const FlatJsonObject&)>& take) try {
+  readJsonArray(in, take);
 } catch (const EncodingError& error) {
   throw UsageError(name + " " + error.what());
 } catch (const JsonError& error) {
@@ -47,19 +79,25 @@ std::string exportedJson(const ExportedValue& value) {
   return json.endObject().take();
 }
 
-Export parseExport(std::string_view text, const std::string& name, const std::string& prefix) {
+std::size_t readExport(std::istream& in, const std::string& name, const std::string& prefix,
+                       const std::function<void(const ExportedValue&)>& take) {
   // JSON would turn other bytes into different keys.
   if (!isUtf8(prefix)) throw UsageError("--prefix " + inQuotes(prefix) + " is not valid UTF-8");
-  Export all;
-  for (const JsonBody& entry : parseEntries(text, name)) {
+  std::size_t count = 0, withFlags = 0;
+  // A syntax error further on takes precedence, because it may be what has made an entry look wrong.
+  std::optional<std::string> problem;
+  readEntries(in, name, [&](const FlatJsonObject& entry) {
+    if (problem) return;
+    ++count;
     try {
-      all.withFlags += entry.number("flags") > 0U ? 1U : 0U;
-      all.values.push_back(parseExportedValue(entry, prefix));
+      withFlags += hasFlags(entry) ? 1U : 0U;
+      take(parseExportedValue(entry, prefix));
     } catch (const JsonError& error) {
-      throw UsageError(name + ", entry " + std::to_string(all.values.size() + 1) + ": " + error.what());
+      problem = error.what();
     }
-  }
-  return all;
+  });
+  if (problem) throw UsageError(name + ", entry " + std::to_string(count) + ": " + *problem);
+  return withFlags;
 }
 
 }  // namespace clusterkit::cli

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
+#include <iosfwd>
 #include <string>
-#include <string_view>
-#include <vector>
 
 namespace clusterkit::cli {
 
@@ -17,12 +17,11 @@ struct ExportedValue {
 // Returns one element of the file's array.
 std::string exportedJson(const ExportedValue& value);
 
-struct Export {
-  std::vector<ExportedValue> values;
-  std::size_t withFlags = 0;  // The number of entries with Consul's flags, which the API cannot set.
-};
-// Parses a file, and puts `prefix` before each key. Throws UsageError, with `name` in its message, if the
-// file is malformed or a node would refuse the size or form of an entry.
-Export parseExport(std::string_view text, const std::string& name, const std::string& prefix);
+// Reads a file entry by entry, puts `prefix` before each key, and passes the entry to `take`. Returns the
+// number of entries with Consul's flags, which the API cannot set. Throws UsageError, with `name` in its
+// message, if the file is malformed or a node would refuse the size or form of an entry. That may follow any
+// number of calls, so `take` must only collect the entries.
+std::size_t readExport(std::istream& in, const std::string& name, const std::string& prefix,
+                       const std::function<void(const ExportedValue&)>& take);
 
 }  // namespace clusterkit::cli

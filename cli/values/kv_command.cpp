@@ -1,5 +1,4 @@
-// `clusterkit kv get`, `put`, `delete` and `list`.
-#include <algorithm>
+// `clusterkit kv get`, `put` and `delete`.
 #include <optional>
 #include <ostream>
 #include <utility>
@@ -8,11 +7,9 @@
 #include "cli/common/command_line.hpp"
 #include "cli/common/input_file.hpp"
 #include "cli/common/node_access.hpp"
-#include "cli/output/printable.hpp"
 #include "cli/output/progress.hpp"
 #include "cli/output/words.hpp"
 #include "cli/run/ephemeral_put.hpp"
-#include "cli/values/value_cells.hpp"
 #include "cluster/values/transaction.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
@@ -75,29 +72,6 @@ void deletePrefix(const Session& session, const Arguments& arguments) {
   printDone(session, json.text(), "deleted " + counted(deleted, "value"));
 }
 
-// A pipe gets the columns that scripts rely on, followed by the values.
-Table tableOfKeys(const Session& session, const std::vector<JsonBody>& entries, bool withValues) {
-  constexpr std::size_t kBesideKey = 21, kOfTtl = 8;
-  const bool withTtl = session.forPeople() &&
-                       std::ranges::any_of(entries, [](const JsonBody& entry) { return entry.has("ttl"); });
-  std::vector<std::string> heading{"KEY", "VERSION", "SIZE"};
-  if (withTtl) heading.emplace_back("TTL");
-  if (withValues) heading.emplace_back("VALUE");
-  std::size_t keyColumns = heading.front().size();
-  for (const JsonBody& entry : entries)
-    keyColumns = std::max(keyColumns, columnsOf(printable(cell(entry, "key"))));
-  Table table(heading);
-  for (const JsonBody& entry : entries) {
-    Spans row{cell(entry, "key"), cell(entry, "version"), sizeSpan(entry.requiredNumber("size"))};
-    if (withTtl) row.emplace_back(cell(entry, "ttl"));
-    if (withValues)
-      row.push_back(
-          valueSpan(entry, session.out.terminal(), keyColumns + kBesideKey + (withTtl ? kOfTtl : 0)));
-    table.add(std::move(row));
-  }
-  return table;
-}
-
 }  // namespace
 
 void kvGet(const Session& session, const Arguments& arguments) {
@@ -136,17 +110,6 @@ void kvDelete(const Session& session, const Arguments& arguments) {
   if (arguments.has("--prefix")) return deletePrefix(session, arguments);
   if (arguments.has("--force")) arguments.refuse("--force needs --prefix");
   printDone(session, checked(session.client.del(valueTarget(arguments))), arguments.word(0) + " is deleted");
-}
-
-void kvList(const Session& session, const Arguments& arguments) {
-  const std::string prefix = arguments.word(0, "");
-  const bool withValues = arguments.has("--values");
-  const std::string target = "/v1/kv?limit=1000&prefix=" + http::percentEncode(prefix) +
-                             (withValues ? "&values=true" : "") +
-                             (arguments.has("--consul") ? "&space=consul" : "");
-  if (const auto entries = shownPages(session, target, "keys"))
-    session.out.table(tableOfKeys(session, *entries, withValues),
-                      prefix.empty() ? "no keys" : "no key begins with '" + prefix + "'");
 }
 
 }  // namespace clusterkit::cli

@@ -1,11 +1,14 @@
 // `clusterkit kv export` and `kv import`.
-#include <algorithm>
+#include <array>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include "cli/common/answers.hpp"
 #include "cli/common/input_file.hpp"
 #include "cli/common/node_access.hpp"
+#include "cli/common/pages.hpp"
+#include "cli/common/spool.hpp"
 #include "cli/output/progress.hpp"
 #include "cli/output/words.hpp"
 #include "cli/values/export_format.hpp"
@@ -20,15 +23,6 @@ constexpr std::size_t kValuesOfABatch = 128, kBytesOfABatch = 512 * 1024;
 
 using Values = std::span<const ExportedValue>;
 
-Values firstBatchOf(Values values) {
-  std::size_t count = 1, bytes = values[0].key.size() + values[0].bytes.size();
-  for (; count < std::min(values.size(), kValuesOfABatch); ++count) {
-    bytes += values[count].key.size() + values[count].bytes.size();
-    if (bytes > kBytesOfABatch) break;
-  }
-  return values.first(count);
-}
-
 void putTogether(http::HttpClient& client, Values batch) {
   JsonText json;
   json.beginObject().key("then").beginArray();
@@ -40,24 +34,33 @@ void putTogether(http::HttpClient& client, Values batch) {
   checked(client.post("/v1/kv", json.endArray().endObject().text()));
 }
 
-// `done` is also up to date after an exception.
-void putAll(http::HttpClient& client, Values values, std::size_t& done) {
+void putAlone(http::HttpClient& client, const ExportedValue& value) {
+  const std::string query = value.ttl.empty() ? "" : "?ttl=" + http::percentEncode(value.ttl);
+  checked(client.put("/v1/kv/" + http::percentEncode(value.key) + query, value.bytes));
+}
+
+// Each record has a key, its bytes and its TTL. `done` is also up to date after an exception.
+void putAll(http::HttpClient& client, const Spool& values, std::size_t& done) {
   Progress progress;
-  while (done < values.size()) {
+  std::vector<ExportedValue> batch;
+  std::size_t bytes = 0;
+  const auto putBatch = [&] {
+    if (batch.empty()) return;
     progress.show("has imported " + std::to_string(done) + " of " + counted(values.size(), "value"), done,
                   values.size());
-    const Values batch = firstBatchOf(values.subspan(done));
-    if (batch.size() > 1) {
-      putTogether(client, batch);
-      done += batch.size();
-      continue;
-    }
-    const ExportedValue& one = batch.front();
-    checked(client.put("/v1/kv/" + http::percentEncode(one.key) +
-                           (one.ttl.empty() ? "" : "?ttl=" + http::percentEncode(one.ttl)),
-                       one.bytes));
-    ++done;
-  }
+    batch.size() > 1 ? putTogether(client, batch) : putAlone(client, batch.front());
+    done += batch.size();
+    batch.clear();
+    bytes = 0;
+  };
+  values.forEach([&](Spool::Record fields) {
+    ExportedValue value{std::string(fields[0]), std::string(fields[1]), std::string(fields[2])};
+    const std::size_t size = value.key.size() + value.bytes.size();
+    if (batch.size() == kValuesOfABatch || bytes + size > kBytesOfABatch) putBatch();
+    batch.push_back(std::move(value));
+    bytes += size;
+  });
+  putBatch();
 }
 
 }  // namespace
@@ -70,38 +73,44 @@ void kvExport(const Session& session, const Arguments& arguments) {
   Progress progress;
   std::uint64_t count = 0;
   std::string held;  // The last entry waits here until it is known whether a comma follows.
-  for (std::string after;;) {
-    const JsonBody page = answerIn(checked(session.client.get(target + after)));
-    if (after.empty()) session.out.json("[");
-    for (const JsonBody& entry : listIn(page, "keys")) {
+  bool hasBegun = false;
+  forEachPage(session.client, {target, "keys"}, [&](const std::vector<JsonBody>& page) {
+    if (!std::exchange(hasBegun, true))
+      session.out.json("[");
+    else if (!session.out.terminal().present)
+      progress.show("has exported " + counted(count, "value"));
+    for (const JsonBody& entry : page) {
       if (count++ > 0) session.out.json("  " + held + ",");
       held = exportedJson(
           {entry.requiredText("key"), parseValueBytes(entry).value_or(""), entry.text("ttl").value_or("")});
     }
-    if (page.flag("has_more") != true) break;
-    if (!session.out.terminal().present) progress.show("has exported " + counted(count, "value"));
-    after = "&after=" + http::percentEncode(page.requiredText("next_after"));
-  }
+  });
   if (count > 0) session.out.json("  " + held);
   session.out.json("]");
 }
 
-// The whole file is checked before the first value is written.
+// The whole file is checked before the first value is written. The spool keeps what was checked, because a
+// pipe cannot be read twice, and a file may change.
 void kvImport(const Session& session, const Arguments& arguments) {
   std::string file = arguments.word(0, "-");
   if (file.starts_with('@')) file.erase(0, 1);  // consul writes a file as @FILE.
-  const Export all =
-      parseExport(readInput(session, file), nameOfInput(file), arguments.value("--prefix").value_or(""));
-  if (all.withFlags > 0)
-    say("the flags of " + counted(all.withFlags, "value") +
-        " are not imported: only Consul's API can set them");
+  Spool values;
+  std::size_t withFlags = 0;
+  withInput(session, file, [&](std::istream& in) {
+    withFlags = readExport(in, nameOfInput(file), arguments.value("--prefix").value_or(""),
+                           [&values](const ExportedValue& value) {
+                             values.add(std::array<std::string_view, 3>{value.key, value.bytes, value.ttl});
+                           });
+  });
+  if (withFlags > 0)
+    say("the flags of " + counted(withFlags, "value") + " are not imported: only Consul's API can set them");
   const auto reconnected = clientAfterInput(session);
   std::size_t done = 0;
   try {
-    putAll(reconnected ? *reconnected : session.client, all.values, done);
+    putAll(reconnected ? *reconnected : session.client, values, done);
   } catch (const std::runtime_error& error) {
     throw CommandFailed(1, "the import has stopped after " + std::to_string(done) + " of " +
-                               counted(all.values.size(), "value") + ": " + error.what());
+                               counted(values.size(), "value") + ": " + error.what());
   }
   JsonText json;
   if (session.output == Output::Json)

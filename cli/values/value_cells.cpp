@@ -9,9 +9,12 @@
 namespace clusterkit::cli {
 
 Span valueSpan(const JsonBody& entry, const Terminal& terminal, std::size_t columnsBefore) {
+  return valueSpan(parseValueBytes(entry).value_or(""), terminal, columnsBefore);
+}
+
+Span valueSpan(std::string_view bytes, const Terminal& terminal, std::size_t columnsBefore) {
   constexpr std::size_t kMinColumns = 20, kMaxBytesPerColumn = 8;
-  const std::string bytes = parseValueBytes(entry).value_or("");
-  if (!terminal.present) return bytes;
+  if (!terminal.present) return std::string(bytes);
   if (bytes.empty()) return {"(empty)", Tone::Faint};
   if (!isUtf8(bytes)) return {"(" + sizeInWords(bytes.size()) + " of binary data)", Tone::Faint};
   const std::size_t room = std::max(terminal.columns, columnsBefore + kMinColumns) - columnsBefore;

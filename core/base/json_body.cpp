@@ -8,6 +8,7 @@
 
 #include <algorithm>
 
+#include "base/json_errors.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 
@@ -45,15 +46,14 @@ template <class Tree>
 Tree::Ptr parseTree(std::string_view text, JsonBody::Names names, std::size_t maxDepth,
                     std::size_t maxValues) try {
   constexpr bool kIsObject = std::is_same_v<Tree, Poco::JSON::Object>;
-  if (!isUtf8(text)) throw JsonError("the JSON is not valid UTF-8");
+  if (!isUtf8(text)) throw JsonError(kJsonIsNotUtf8);
   if (!trimmed(text).starts_with(kIsObject ? '{' : '['))
-    throw JsonError(kIsObject ? "the body must be one JSON object" : "the JSON must be an array");
+    throw JsonError(kIsObject ? "the body must be one JSON object" : kJsonIsNoArray);
   Poco::JSON::Parser parser(new CountingHandler(names == JsonBody::Names::InOrder, maxValues));
   parser.setDepth(maxDepth);
   return parser.parse(std::string(text)).extract<typename Tree::Ptr>();
 } catch (const Poco::Exception& error) {
-  constexpr std::size_t kMaxReason = 120;  // Poco quotes a number of any length.
-  throw JsonError("the JSON is invalid: " + oneLine(cutUtf8(error.message(), kMaxReason)));
+  throw invalidJson(error.message());
 }
 
 Poco::JSON::Object::Ptr parseObject(std::string_view text, JsonBody::Names names, std::size_t maxDepth,
@@ -111,8 +111,7 @@ std::vector<JsonBody> JsonBody::parseArray(std::string_view text, std::size_t ma
   const auto array = parseTree<Poco::JSON::Array>(text, Names::Exact, kMaxJsonDepth, maxValues);
   std::vector<JsonBody> all;
   for (const Poco::Dynamic::Var& element : *array) {
-    if (element.type() != typeid(Poco::JSON::Object::Ptr))
-      throw JsonError("the array must hold only objects");
+    if (element.type() != typeid(Poco::JSON::Object::Ptr)) throw JsonError(kArrayHasOtherValues);
     all.push_back({std::make_shared<Value>(Value{element.extract<Poco::JSON::Object::Ptr>()}), ""});
   }
   return all;

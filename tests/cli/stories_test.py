@@ -316,6 +316,48 @@ class Values(Story):
         self.assertEqual(self.done("kv export app/"), export)
         self.assertEqual(self.piped("kv get app/large").out, large)
 
+    def test_are_not_imported_when_the_end_of_a_large_file_is_wrong(self) -> None:
+        node = self.add_node()
+        export = json.dumps([{"key": f"k{n}", "value": "A" * 400_000} for n in range(8)]).encode()
+        for wrong in export[:-1], export[:-1] + b',{"key":"z","value":"*"}]', export + b"\xe9":
+            self.assertEqual(self.piped("kv import", wrong).code, 2)
+        self.assertEqual(node.json("/v1/kv")["keys"], [])
+        result = self.piped("kv import", export, TMPDIR="absent")
+        self.assertEqual(result.text, "imported 8 values\n")
+        self.assertEqual(result.error.count(b"a temporary file in absent: No such file or directory"), 1)
+
+    def test_are_not_listed_when_a_later_page_fails(self) -> None:
+        page = {"keys": [{"key": "a", "version": 1, "size": 0}], "has_more": True, "next_after": "a"}
+        address = self.stand_in(lambda _, target, __: None if "after=" in target else (200, json.dumps(page).encode()))
+        for line in "kv list", "--json kv list":
+            self.assertEqual(self.piped(f"--address {address} {line}")[:2], (1, b""))
+
+    def test_need_no_more_memory_when_there_are_more_of_them(self) -> None:
+        entries = [{"key": f"{n:03}" * 80, "version": 1, "size": 0} for n in range(1000)]
+        pages, peaks = 0, []
+
+        def respond(method: str, target: str, body: bytes) -> Response:
+            status = Path(f"/proc/{process.pid}/status").read_text("utf-8")
+            peaks.append(int(status.partition("VmHWM:")[2].split()[0]))
+            page = {"keys": entries, "has_more": len(peaks) < pages, "next_after": "a"}
+            return (200, json.dumps(page).encode()) if method == "GET" else (400, b"")
+
+        def peak_mib(line: str, count: int) -> float:
+            nonlocal pages, process
+            pages = count
+            peaks.clear()
+            export = [{"key": entry["key"], "value": ""} for entry in entries] * count
+            process = subprocess.Popen([BIN / "clusterkit", "--address", address, *line.split()], env=self.variables,
+                                       stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            process.communicate(json.dumps(export).encode() if line == "kv import" else b"", 2 * TIMEOUT)
+            return peaks[-1] / 1024
+
+        process: subprocess.Popen[bytes]
+        self.variables["ASAN_OPTIONS"] = "quarantine_size_mb=0"  # The sanitizer would keep freed memory.
+        address = self.stand_in(respond)
+        for line in "kv list", "--json kv list", "kv import":
+            self.assertLess(peak_mib(line, 13) - peak_mib(line, 5), 4, line)
+
     def test_are_refused_when_their_key_is_not_utf8(self) -> None:
         node = self.add_node()
         self.done("kv put caf\ufffd other")

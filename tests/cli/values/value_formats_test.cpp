@@ -1,6 +1,9 @@
 // The input of `txn` and of `kv import`.
 #include <gmock/gmock.h>
 
+#include <bit>
+#include <sstream>
+
 #include "cli/arguments/arguments.hpp"
 #include "cli/values/export_format.hpp"
 #include "cli/values/txn_text.hpp"
@@ -15,6 +18,28 @@ std::string requestOf(const std::string& text) try {
   return parseTransaction(text, "input");
 } catch (const UsageError& error) {
   return error.what();
+}
+
+struct Export {
+  std::vector<ExportedValue> values;
+  std::size_t withFlags = 0;
+};
+
+Export parseExport(const std::string& text, const std::string& name, const std::string& prefix) {
+  std::istringstream in(text);
+  Export all;
+  all.withFlags =
+      readExport(in, name, prefix, [&all](const ExportedValue& one) { all.values.push_back(one); });
+  return all;
+}
+
+std::string utf16Of(std::u16string_view text, std::endian order) {
+  std::string bytes;
+  for (const char16_t unit : text) {
+    const char low = static_cast<char>(unit), high = static_cast<char>(unit >> 8);
+    bytes += order == std::endian::little ? std::string{low, high} : std::string{high, low};
+  }
+  return bytes;
 }
 
 std::string problemOfExport(const std::string& text) try {
@@ -59,6 +84,50 @@ TEST(ExportFormat, IsReadAsPowerShellSavesIt) {
   std::string saved = "\xFF\xFE";
   for (const char c : std::string("[{\"key\":\"a\",\"value\":\"eA==\"}]\r\n")) saved += {c, '\0'};
   EXPECT_EQ(parseExport(saved, "file", "").values.at(0).bytes, "x");
+}
+
+// The file is read in pieces of 64 KiB. The blanks move the end of the first one through the characters.
+TEST(ExportFormat, KeepsCharactersThatCrossTheEndOfAPiece) {
+  const std::string key = "\u00E9\uFEFF\U0001F600\U0001F600";
+  for (std::size_t before = 8; before < 28; ++before) {
+    const std::string utf8 =
+        "\uFEFF[" + std::string(65536 - before, ' ') + R"({"key":")" + key + R"(","value":""}])";
+    EXPECT_EQ(parseExport(utf8, "file", "").values.at(0).key, key) << before;
+    const std::u16string utf16 = u"\uFEFF[" + std::u16string(32768 - before, u' ') +
+                                 u"{\"key\":\"\u00E9\uFEFF\U0001F600\U0001F600\",\"value\":\"\"}]";
+    for (const std::endian order : {std::endian::little, std::endian::big})
+      EXPECT_EQ(parseExport(utf16Of(utf16, order), "file", "").values.at(0).key, key) << before;
+  }
+}
+
+TEST(ExportFormat, PassesOnTheFirstEntryBeforeItReadsTheLast) {
+  std::istringstream in(R"([{"key":"a","value":""})" + std::string(1'000'000, ' ') + "]");
+  std::streamoff position = 0;
+  readExport(in, "file", "", [&](const ExportedValue&) { position = in.tellg(); });
+  EXPECT_THAT(position, testing::AllOf(testing::Gt(0), testing::Lt(100'000)));
+}
+
+TEST(ExportFormat, RefusesWrongBytesAfterTheLastEntry) {
+  const std::string blanks(100'000, ' ');
+  EXPECT_THAT(problemOfExport("[]" + blanks + "\xE9"), HasSubstr("the JSON is not valid UTF-8"));
+  EXPECT_THAT(problemOfExport("[]" + blanks + "[]"), HasSubstr("the JSON is invalid"));
+  EXPECT_EQ(problemOfExport(utf16Of(u"\uFEFF[]" + std::u16string(100'000, u' '), std::endian::big) + "x"),
+            "file is not in the encoding 'utf-16'");
+}
+
+TEST(ExportFormat, NamesTheFieldThatIsWrong) {
+  const std::pair<std::string, std::string> cases[] = {
+      {R"("key":"a","value":"","Flags":1)", "Flags is not known here; allowed: key, flags, value, ttl"},
+      {R"("key":"a","value":null)", "value is missing"},
+      {R"("key":"","value":"")", "key is missing"},
+      {R"("key":{"key":"a"},"value":"")", "key must be a string"},
+      {R"("key":"a","value":[""])", "value must be a string"},
+      {R"("key":"a","value":"","ttl":5)", "ttl must be a string"},
+      {R"("key":"a","value":"","flags":-1)", "flags is out of range"},
+      {R"("key":"a","value":"","flags":true)", "flags must be a whole number"}};
+  for (const auto& [fields, problem] : cases)
+    EXPECT_EQ(problemOfExport("[{" + fields + "},{}]"), "file, entry 1: field " + problem);
+  EXPECT_THAT(problemOfExport(R"([{"key":)" + std::string(100'000, '[')), HasSubstr("the JSON is invalid"));
 }
 
 TEST(ExportFormat, NamesTheEntryThatIsWrong) {

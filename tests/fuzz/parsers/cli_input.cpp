@@ -1,4 +1,7 @@
 // Parses the input as a file for `clusterkit kv import`, and as one for `clusterkit txn`.
+#include <sstream>
+#include <vector>
+
 #include "cli/common/commands.hpp"
 #include "cli/values/export_format.hpp"
 #include "cli/values/txn_text.hpp"
@@ -15,17 +18,23 @@ void checkError(std::string_view message) {
   require(message.starts_with("FILE"), "an error names the file", message);
 }
 
+std::vector<ExportedValue> parseExport(std::string_view text, const std::string& prefix) {
+  std::istringstream in{std::string(text)};
+  std::vector<ExportedValue> all;
+  readExport(in, "FILE", prefix, [&all](const ExportedValue& value) { all.push_back(value); });
+  return all;
+}
+
 void checkImport(std::string_view text) {
-  Export all;
+  std::vector<ExportedValue> all;
   try {
-    all = parseExport(text, "FILE", "app/");
+    all = parseExport(text, "app/");
   } catch (const UsageError& error) {
     return checkError(error.what());
   }
-  for (const ExportedValue& value : all.values) {
+  for (const ExportedValue& value : all) {
     require(value.key.starts_with("app/"), "every key gets the prefix");
-    const Export file = parseExport("[" + exportedJson(value) + "]", "FILE", "");
-    const ExportedValue& again = file.values.at(0);
+    const ExportedValue again = parseExport("[" + exportedJson(value) + "]", "").at(0);
     require(again.key == value.key && again.bytes == value.bytes && again.ttl == value.ttl,
             "an entry round-trips");
   }
