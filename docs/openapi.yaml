@@ -234,6 +234,7 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             ETag: {$ref: '#/components/headers/ETag'}
+            Vary: {$ref: '#/components/headers/VaryByEncoding'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ClusterMap'}}}
         '304':
@@ -262,6 +263,7 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             ETag: {$ref: '#/components/headers/ETag'}
+            Vary: {$ref: '#/components/headers/VaryByEncoding'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
@@ -298,6 +300,7 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             ETag: {$ref: '#/components/headers/ETag'}
+            Vary: {$ref: '#/components/headers/VaryByEncoding'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
@@ -1328,6 +1331,7 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             ETag: {$ref: '#/components/headers/ETag'}
+            Vary: {$ref: '#/components/headers/VaryByEncoding'}
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupMap'}}}
         '304':
           description: The client has the present map.
@@ -2734,6 +2738,7 @@ components:
       schema: {enum: [no-store, no-cache]}
     ETag: {description: 'Changes with the map, not with values', required: true, schema: {type: string}}
     Vary: {description: 'The response depends on `Accept`.', required: true, schema: {const: Accept}}
+    VaryByEncoding: {description: The response is large enough to be compressed., schema: {const: Accept-Encoding}}
     Version:
       description: The version of the value that was read, written or deleted
       required: true
