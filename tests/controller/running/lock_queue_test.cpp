@@ -67,6 +67,7 @@ class LockQueue : public testing::Test {
 };
 
 TEST_F(LockQueue, GrantsInOrderAndPutsAFormerHolderLast) {
+  cluster_.runFor(10s);  // A new cluster writes entries of its own.
   for (const std::string& session : {cat_, bob_, dan_}) ASSERT_TRUE(wait(session).queuedIn);
   std::string holder = ann_;
   for (const std::string& next : {cat_, bob_, dan_, ann_, cat_}) {
