@@ -29,7 +29,5 @@ inline constexpr const char* kRunHeader = "X-ClusterKit-Run";
 inline constexpr const char* kRemoteCheckHeader = "X-ClusterKit-Remote-Check";
 // A watch with this header gets a cursor in each item after which the watcher's keys are consistent.
 inline constexpr const char* kCursorsHeader = "X-ClusterKit-Cursors";
-// With this header, the poll of a key's watch ends when nobody holds the key's lock, instead of at a change.
-inline constexpr const char* kUntilUnlockedHeader = "X-ClusterKit-Until-Unlocked";
 
 }  // namespace clusterkit::http
