@@ -18,49 +18,46 @@ bool isSameInstance(const Service& a, const Service& b) {
   return fields(a) == fields(b);
 }
 
-// Returns the end if the instance is not listed.
-auto findInstance(auto& instances, const InstanceChanges::key_type& key) {
+// Returns the index at which the instance is or belongs, and whether it is there.
+std::pair<std::ptrdiff_t, bool> locateInstance(const Instances& instances,
+                                               const InstanceChanges::key_type& key) {
   const auto wanted = std::tie(key.first, key.second);
   const auto found = std::ranges::lower_bound(instances, wanted, {}, identityOf);
-  return found != instances.end() && identityOf(*found) == wanted ? found : instances.end();
+  return {found - instances.begin(), found != instances.end() && identityOf(*found) == wanted};
 }
 
-// The positions are ascending. Each instance moves at most once.
-void eraseAll(Instances& instances, const std::vector<Instances::iterator>& positions) {
-  if (positions.empty()) return;
-  auto kept = positions.front();
-  for (std::size_t i = 0; i < positions.size(); ++i)
-    kept = std::move(positions[i] + 1, i + 1 < positions.size() ? positions[i + 1] : instances.end(), kept);
-  instances.erase(kept, instances.end());
+// The instances from `begin` to `end` stay together, and move by `shift` places.
+struct InstanceRun {
+  std::ptrdiff_t begin, end, shift;
+};
+
+// The runs are in order. No run overwrites one that has yet to move.
+void moveRuns(Instances& instances, const std::vector<InstanceRun>& runs) {
+  const auto first = instances.begin();
+  for (const auto [begin, end, shift] : runs)
+    if (shift < 0) std::move(first + begin, first + end, first + (begin + shift));
+  for (const auto [begin, end, shift] : runs | std::views::reverse)
+    if (shift > 0) std::move_backward(first + begin, first + end, first + (end + shift));
 }
 
-// Both lists are sorted. Each instance moves at most once, unless the vector must grow.
-void insertAll(Instances& instances, Instances added) {
-  instances.resize(instances.size() + added.size());
-  auto unmoved = instances.end() - std::ssize(added), placed = instances.end();
-  for (Service& one : added | std::views::reverse) {
-    const auto later = std::ranges::lower_bound(instances.begin(), unmoved, identityOf(one), {}, identityOf);
-    placed = std::move_backward(later, unmoved, placed);
-    *--placed = std::move(one);
-    unmoved = later;
-  }
-}
-
+// Each instance moves at most once, and only if its index changes, unless the vector must grow.
 void applyChanges(Instances& instances, InstanceChanges changes) {
-  std::vector<Instances::iterator> removed;
-  Instances added;
+  const std::ptrdiff_t size = std::ssize(instances);
+  std::vector<InstanceRun> runs{{0, size, 0}};
+  std::vector<std::pair<std::ptrdiff_t, Service*>> added;
   for (auto& [key, instance] : changes) {
-    const auto found = findInstance(instances, key);
-    if (found == instances.end()) {
-      if (instance) added.push_back(*std::move(instance));
-    } else if (instance) {
-      *found = *std::move(instance);
-    } else {
-      removed.push_back(found);
-    }
+    const auto [index, isListed] = locateInstance(instances, key);
+    if (!isListed && !instance) continue;
+    const std::ptrdiff_t shift = runs.back().shift;
+    runs.back().end = index;
+    runs.push_back({isListed ? index + 1 : index, size, shift + (instance ? 1 : 0) - (isListed ? 1 : 0)});
+    if (instance) added.emplace_back(index + shift, &*instance);
   }
-  eraseAll(instances, removed);
-  insertAll(instances, std::move(added));
+  const std::ptrdiff_t newSize = size + runs.back().shift;
+  instances.resize(std::max(size, newSize));
+  moveRuns(instances, runs);
+  for (const auto [index, instance] : added) instances[index] = std::move(*instance);
+  instances.resize(newSize);
 }
 
 }  // namespace
@@ -84,8 +81,8 @@ void InstanceList::replace(InstanceChanges all) {
 void InstanceList::apply(InstanceChanges changes) {
   std::erase_if(changes, [this](const auto& change) {
     const auto& [key, instance] = change;
-    const auto found = findInstance(*newest_, key);
-    return found == newest_->end() ? !instance : instance && isSameInstance(*found, *instance);
+    const auto [index, isListed] = locateInstance(*newest_, key);
+    return isListed ? instance && isSameInstance((*newest_)[index], *instance) : !instance;
   });
   if (changes.empty()) return;
   std::shared_ptr<Storage> next = std::exchange(previous_, current_);
