@@ -4,7 +4,7 @@ set_target_properties(client_driver PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_
 
 clusterkit_test(clients_stories LABEL e2e TIMEOUT 120
   SOURCES closed_cluster_test.cpp contest.cpp disaster_stories_test.cpp driver_process.cpp failover_stories_test.cpp max_age_stories_test.cpp
-    primary_lease_stories_test.cpp service_stories_test.cpp values_stories_test.cpp stories_test.cpp
+    primary_lease_stories_test.cpp queue_stories_test.cpp service_stories_test.cpp values_stories_test.cpp stories_test.cpp
   LINK clusterkit_e2e_support Poco::Net)
 target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_CLIENT_DRIVER="$<TARGET_FILE:client_driver>")
 add_dependencies(clients_stories client_driver clusterkitd clusterkit_cli plugins)
