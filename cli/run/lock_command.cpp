@@ -30,8 +30,8 @@ LockRequest parseLockRequest(const Arguments& arguments) {
   return {arguments.word(0), parseSessionTtl(arguments), parseTime(arguments, "--wait", Duration::max())};
 }
 
-// A signal must not simply end the process, because the cluster may grant the lock at the same moment. Only the
-// lock's destructor waits until that is settled. A later signal stays pending, and goes to the command.
+// A signal must not simply end the process, because the cluster may grant the lock at the same moment. Only
+// the lock's destructor waits until that is settled. A later signal stays pending, and goes to the command.
 bool acquireUnlessSignaled(std::unique_ptr<Lock>& lock, Duration wait) {
   std::mutex mutex;  // The mutex keeps stop() apart from the destructor.
   const StopSignalWatch signals([&] {

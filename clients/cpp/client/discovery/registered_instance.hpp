@@ -20,8 +20,8 @@ class RegisteredInstance {
 
   // Registers the instance. `maxRounds` is that of NodeRequest.
   void add(InstanceConnections& nodes, ServiceStatus status, MonotonicTime until, std::size_t maxRounds = 0);
-  // Reports, and registers the instance again if that is necessary. It does not wait for the end of an outage,
-  // so that its thread is free for other instances. Each request has `timeout`.
+  // Reports, and registers the instance again if that is necessary. It does not wait for the end of an
+  // outage, so that its thread is free for other instances. Each request has `timeout`.
   void refresh(InstanceConnections& nodes, const ServiceHealth& health, Duration timeout);
   void remove(InstanceConnections& nodes, MonotonicTime until);
 

@@ -27,7 +27,7 @@ struct InstanceConnections {
 };
 
 // Instances that are tied to the first address in different ways get different clients, so that requests
-// which hang there do not hold up the others. The child of a fork must not use or destroy its parent's client.
+// which hang there do not hold up the others. The child of a fork must not use or destroy an inherited one.
 class RegistrationClient {
  public:
   // Returns the process's client for these arguments. It may check by `until` that the cluster at the

@@ -17,8 +17,8 @@ namespace clusterkit {
 
 // ReportTimer runs tasks that may block, in the order of their times. One thread runs them for as long as it
 // keeps up. The later a task is, the more others may still be running when it starts, so a task that hangs
-// delays the others only briefly. Any thread may use the timer. A shared_ptr must own it, and its threads keep
-// it alive until stop().
+// delays the others only briefly. Any thread may use the timer. A shared_ptr must own it, and its threads
+// keep it alive until stop().
 class ReportTimer : public std::enable_shared_from_this<ReportTimer> {
  public:
   // A task must not throw.

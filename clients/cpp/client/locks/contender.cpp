@@ -159,6 +159,7 @@ bool Contender::contendThroughOutages(const std::string& value, Duration wait) {
 }
 
 bool Contender::acquire(const std::string& value, Duration wait) {
+  if (stopped()) return false;  // Giving up would abandon a lock that is held.
   const auto giveUp = [this](Settle how) {
     setAcquiring(false);
     abandonSession(how);

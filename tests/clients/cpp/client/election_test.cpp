@@ -92,6 +92,15 @@ TEST_F(Contending, StoppedLockReleasesWhatItsWaitMayHaveAcquired) {
   EXPECT_EQ(node.count("PUT /v1/kv/k?release=s1"), 1u);
 }
 
+TEST_F(Contending, StoppedLockKeepsWhatItHolds) {
+  Lock lock(nodes, "k");
+  ASSERT_TRUE(lock.acquire(1min));
+  lock.stop();
+  EXPECT_FALSE(lock.acquire(1min));
+  EXPECT_TRUE(lock.held());
+  EXPECT_TRUE(lock.release());
+}
+
 TEST_F(Contending, StoppedElectionEndsItsWaitAndResignsOnlyIfThatHasWon) {
   const std::string lastAttempt = "PUT /v1/kv/k?acquire=s1&wait=0ms ann";
   node.on("PUT /v1/kv/k?acquire", noLeader());
