@@ -154,8 +154,8 @@ LocalRefusal LeaderLocks::acquire(const AcquireLockDuty& duty, MonotonicTime dea
     for (const LockRequest& request : requests)
       if (auto refusal = whyNotNow(state, keeper_, request, loop_.now()))
         return resultOf(*std::move(refusal), state);
-    // The earlier request may get the lock and lose it again before this one is applied, which would then skip
-    // the lock delay.
+    // The earlier request may get the lock and lose it again before this one is applied, which would then
+    // skip the lock delay.
     for (const LockRequest& request : requests)
       if (proposed_.contains(lockName(request.space, request.key))) return inProgress();
     propose(std::move(command.body), {std::move(command.idempotency), std::move(command.by)}, deadline,
@@ -284,8 +284,8 @@ void LeaderLocks::grantNext(const std::string& key, bool followsRelease) {
   }
 }
 
-// The idempotency key was new when the request entered the queue, and any use of it since would have ended the
-// wait. So the request does not age, however many keys the cluster has forgotten meanwhile.
+// The idempotency key was new when the request entered the queue, and any use of it since would have ended
+// the wait. So the request does not age, however many keys the cluster has forgotten meanwhile.
 void LeaderLocks::grant(const LockQueues::Place& place) {
   LockQueues::Request request = *place.request;
   if (request.idempotency) request.idempotency->knownIndex = coordinator_.current().appliedIndex;

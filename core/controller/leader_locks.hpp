@@ -14,31 +14,31 @@
 
 namespace clusterkit {
 
-// LeaderLocks grants locks: at once to a request that finds them free, and in order to requests that wait. Only a
-// request that is willing to wait takes its turn. Any other gets a free lock even if that has a queue.
+// LeaderLocks grants locks: at once to a request that finds them free, and in order to requests that wait.
+// Only a request that is willing to wait takes its turn. Any other gets a free lock even if that has a queue.
 //
-// It exists for one term, and must be created after all entries of earlier terms have been applied. It runs on the
-// node loop. All arguments of the constructor must outlive it.
+// It exists for one term, and must be created after all entries of earlier terms have been applied. It runs
+// on the node loop. All arguments of the constructor must outlive it.
 class LeaderLocks {
  public:
   LeaderLocks(EventLoop& loop, Coordinator& coordinator, const SessionKeeper& keeper);
   LeaderLocks(const LeaderLocks&) = delete;
   LeaderLocks& operator=(const LeaderLocks&) = delete;
 
-  // Proposes the request's command, and responds through `respond` with its outcome. A request that joins a queue
-  // gets a response with DutyResult::queuedIn.
+  // Proposes the request's command, and responds through `respond` with its outcome. A request that joins a
+  // queue gets a response with DutyResult::queuedIn.
   //
-  // Returns a refusal instead, and leaves `respond` alone, if the command is malformed (Invalid) or a lock cannot
-  // be granted now: the state forbids it, it is in a lock delay or in the wait after a restore, too many lock delays
-  // are running, it is another session's turn, or another request for it is in progress (Unavailable). After the
-  // refusal of a waiter, no grant to that waiter is in progress or follows.
+  // Returns a refusal instead, and leaves `respond` alone, if the command is malformed (Invalid) or a lock
+  // cannot be granted now: the state forbids it, it is in a lock delay or in the wait after a restore, too
+  // many lock delays are running, it is another session's turn, or another request for it is in progress
+  // (Unavailable). After the refusal of a waiter, no grant to that waiter is in progress or follows.
   LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& respond);
   void abandon(const AbandonLockDuty& duty, DutyAnswer respond);
 
   // Call it after each SessionKeeper::onState().
   void onEvents(ClusterObserver::Events events);
-  // Follows a holder's release with the next grant, so that a handover takes one commit. A waiter's release takes
-  // it out of the queue.
+  // Follows a holder's release with the next grant, so that a handover takes one commit. A waiter's release
+  // takes it out of the queue.
   void onProposed(const Command& command);
 
  private:

@@ -57,9 +57,9 @@ struct RenewSessionDuty {
 // Acquires locks, unless the leader knows of a lock delay. `command` is an encoded Command that takes locks,
 // with its idempotency key if it has one.
 //
-// With a `waiter`, the request takes its turn in the queue of its one lock (locks/lock_queues.hpp). If it is not
-// its turn, the leader proposes the command by itself when that comes within `wait`. A leader that knows no
-// queues ignores both fields.
+// With a `waiter`, the request takes its turn in the queue of its one lock (locks/lock_queues.hpp). If it is
+// not its turn, the leader proposes the command by itself when that comes within `wait`. A leader that knows
+// no queues ignores both fields.
 struct AcquireLockDuty {
   std::string command;
   std::uint64_t waiter = 0;  // This random number identifies the client's request.

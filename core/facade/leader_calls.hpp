@@ -32,15 +32,16 @@ void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options
 // LockTurn is the response to a request that takes its turn for a lock.
 struct LockTurn {
   Outcome outcome;
-  // If this is set, the request waits at the leader of this term, and `outcome` says who is in its way. Only the
-  // state shows that the leader has granted the lock. A repetition without a wait gets the final outcome.
+  // If this is set, the request waits at the leader of this term, and `outcome` says who is in its way. Only
+  // the state shows that the leader has granted the lock. A repetition without a wait gets the final outcome.
   Term queuedIn;
 };
 // Works like acquireLocks(), but behind the sessions that already wait. See AcquireLockDuty for `waiter` and
 // `wait`.
 void acquireInTurn(const Cluster& cluster, AcquireLock lock, std::uint64_t waiter, Duration wait,
                    WriteOptions options, Callback<LockTurn> done);
-// Tells the leader not to grant the lock to this request. Without a leader that responds, its wait just runs out.
+// Tells the leader not to grant the lock to this request. Without a leader that responds, its wait just runs
+// out.
 void abandonLock(const Cluster& cluster, AbandonLockDuty duty, MonotonicTime deadline);
 // Restarts the TTL of a session. `done` is called once this node's state has the session. Fails with NotFound
 // if the session has ended.

@@ -33,9 +33,9 @@ class StateReader {
   // Returns the latest changes of values. The changes of a publication are in it before the listener of
   // onChanges() is called.
   virtual ValueHistory& valueHistory() = 0;
-  // Sets the listener of `owner`, and replaces its previous one. Listeners are called on the publishing thread
-  // after every publication and before the next, when roles change, and when the node stalls. They may miss
-  // publications from before this call.
+  // Sets the listener of `owner`, and replaces its previous one. Listeners are called on the publishing
+  // thread after every publication and before the next, when roles change, and when the node stalls. They may
+  // miss publications from before this call.
   virtual void onChanges(const void* owner, std::function<void()> notice) = 0;
 };
 

@@ -19,7 +19,8 @@ constexpr std::size_t kMaxChangedSubjects = 4096;
 
 using SubjectList = std::vector<std::string>;
 
-// If any of these differs, every waiter has to look. A snapshot, a restore and a new setting replace the facts.
+// If any of these differs, every waiter has to look. A snapshot, a restore and a new setting replace the
+// facts.
 auto commonPartsOf(const ClusterState& state, std::shared_ptr<const Membership> membership,
                    const facade::Lineage& lineage) {
   return std::tuple(state.facts, state.level, state.leader, state.tokens.hash(), accessModeOf(state),

@@ -1,5 +1,5 @@
-// Finds the subjects (subjects.hpp) that a publication of the state has changed. The time for that follows the
-// size of the change, and does not depend on the number of waiters.
+// Finds the subjects (subjects.hpp) that a publication of the state has changed. The time for that follows
+// the size of the change, and does not depend on the number of waiters.
 #pragma once
 
 #include <memory>
@@ -10,8 +10,8 @@
 
 namespace clusterkit::http {
 
-// Call next() from a listener of StateReader::onChanges(), so that it sees every publication. The arguments of
-// the constructor must outlive the last such call.
+// Call next() from a listener of StateReader::onChanges(), so that it sees every publication. The arguments
+// of the constructor must outlive the last such call.
 class StateFeed final : public ChangeFeed {
  public:
   StateFeed(const facade::StateReader& reader, const facade::LocalNode& local);

@@ -101,8 +101,8 @@ class LockPoll final : public LongPoll {
   const SharedWait wait_;
   const LogIndex queuedAt_;
   const Term queuedIn_;
-  // The leader may still grant the lock, and nobody else will tell it if this poll ends. It is false until the
-  // first look, because a poll that has not reached its loop may outlive the node.
+  // The leader may still grant the lock, and nobody else will tell it if this poll ends. It is false until
+  // the first look, because a poll that has not reached its loop may outlive the node.
   bool isAbandonable_ = false;
   bool isDropped_ = false;  // The leader no longer has the request.
 };

@@ -1,9 +1,9 @@
-// The order in which sessions wait for locks. It exists only in the leader's memory, and is pure: the time is an
-// argument.
+// The order in which sessions wait for locks. It exists only in the leader's memory, and is pure: the time is
+// an argument.
 //
-// A place in a queue belongs to a session, and outlasts the single requests of its client. Only a place with a
-// waiting request can get the lock, so a client that has stopped asking never does. A place without one holds up
-// those behind it for at most kTurnGrace after its last request, and is then lost if its turn comes.
+// A place in a queue belongs to a session, and outlasts the single requests of its client. Only a place with
+// a waiting request can get the lock, so a client that has stopped asking never does. A place without one
+// holds up those behind it for at most kTurnGrace after its last request, and is then lost if its turn comes.
 #pragma once
 
 #include <cstdint>
@@ -39,8 +39,8 @@ class LockQueues {
     bool waits(MonotonicTime now) const { return request && now < waitsUntil; }
   };
 
-  // Puts the session at the end of the lock's queue, or replaces the request in its place. Returns false if there
-  // is no room. An earlier request of the session has ended in either case.
+  // Puts the session at the end of the lock's queue, or replaces the request in its place. Returns false if
+  // there is no room. An earlier request of the session has ended in either case.
   bool enter(Request request, std::uint64_t waiter, MonotonicTime until);
   // Ends the request `waiter`, and keeps its place until `keptUntil`. Does nothing if a later request has
   // replaced it.
@@ -51,8 +51,8 @@ class LockQueues {
   // Removes the session from all queues, and returns their keys.
   std::vector<std::string> leaveAll(const std::string& session);
 
-  // Returns the place whose turn it is, or null. Call it only when the lock can be granted, because it removes the
-  // places that it passes over. Any change invalidates the result.
+  // Returns the place whose turn it is, or null. Call it only when the lock can be granted, because it
+  // removes the places that it passes over. Any change invalidates the result.
   const Place* turn(const std::string& key, MonotonicTime now);
   bool hasQueue(const std::string& key) const;
 

@@ -1,5 +1,5 @@
-// Compares the waking of polls and streams by subject with a model that visits all of them after every change.
-// It takes the place of the HTTP loop, so it needs no socket and no thread, and is deterministic.
+// Compares the waking of polls and streams by subject with a model that visits all of them after every
+// change. It takes the place of the HTTP loop, so it needs no socket and no thread, and is deterministic.
 #pragma once
 
 #include <cstddef>
