@@ -111,8 +111,8 @@ void Connection::giveUpPoll(MonotonicTime now) {
   answer(answerOf(request_, environment_.handler.errors(), [this] { return poll_->giveUp(); }), now);
 }
 
-// Returns true if the poll has ended with a step that continues its request. A resumed step passes through the
-// mailbox, so that a poll which it begins does not begin inside the calls of this one.
+// Returns true if the poll has ended with a step that continues its request. A resumed step passes through
+// the mailbox, so that a poll which it begins does not begin inside the calls of this one.
 bool Connection::continuePoll(bool last, MonotonicTime now) {
   if (Continuation step = poll_->resumed(last)) {
     poll_.reset();

@@ -1,6 +1,6 @@
 // The polls and streams of one HTTP loop, grouped by subject. A waiter is either asleep or due. Changes make
-// those due that they concern, and cost nothing for the others. The loop visits the due ones in order, a few at
-// a time, so that a change for thousands holds up nobody else.
+// those due that they concern, and cost nothing for the others. The loop visits the due ones in order, a few
+// at a time, so that a change for thousands holds up nobody else.
 //
 // No wake-up is lost, because a waiter falls asleep in next(), before it looks: whatever that look misses is
 // announced later. For the same reason a new waiter is due, although it has just looked.

@@ -82,8 +82,8 @@ TEST_F(WaitersTest, AQuietSpanEndsBeforeTheChangeThatWakesItsWaiter) {
   EXPECT_EQ(quiet.pass({8, 1}), 1U) << "this cursor belongs to another history";
 }
 
-// Interleaves the steps of a publishing thread and of a loop at random. The model is a log of changes in which
-// each waiter reads everything, as if all were visited after every signal.
+// Interleaves the steps of a publishing thread and of a loop at random. The model is a log of changes in
+// which each waiter reads everything, as if all were visited after every signal.
 class RandomWaiters {
  public:
   explicit RandomWaiters(std::uint64_t seed) : random_(seed) {
