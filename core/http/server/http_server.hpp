@@ -53,7 +53,7 @@ class HttpServer {
   // thread.
   void limit(const ServerOptions& options);
 
-  // Returns a function that tells the server that something has happened which long polls and streams wait for.
+  // Returns a function that tells the server of a change that long polls and streams may be waiting for.
   // It asks `feed` whom that concerns; without a feed it concerns all. Any thread may call it, even when the
   // server is gone. It wakes no loop whose waiters are not concerned.
   std::function<void()> signaller(std::shared_ptr<ChangeFeed> feed = nullptr) const;
