@@ -112,6 +112,11 @@ DutyResult resultOf(Outcome refusal, const ClusterState& state) {
       .value();
 }
 
+// Returns whether waiting can overcome a refusal.
+bool isPassing(const Outcome& refusal) {
+  return refusal.code == OutcomeCode::Locked || refusal.code == OutcomeCode::LockDelayed;
+}
+
 WriteHandler responding(DutyAnswer respond, const ClusterState& state) {
   return [cluster = state.facts->id, a = std::move(respond)](const WriteResult& result) mutable {
     a(dutyResultOf(result, cluster));
@@ -124,10 +129,15 @@ Failure inProgress() { return {Status::Unavailable, "an earlier request for the 
 // A Release is a command with which a session gives up a lock of the key-value store.
 struct Release {
   std::string key, session;
+  bool mayExceedQuota = false;
 };
 
 std::optional<Release> releaseIn(const CommandBody& body, const ClusterState& state) {
-  if (const auto* release = std::get_if<ReleaseLock>(&body)) return Release{release->key, release->session};
+  if (const auto* release = std::get_if<ReleaseLock>(&body)) {
+    const StoredValue* value = state.findValue(release->key);
+    return Release{release->key, release->session,
+                   value == nullptr || release->bytes.size() > value->bytes.size()};
+  }
   const auto* deletion = std::get_if<DeleteValue>(&body);
   if (deletion == nullptr || deletion->expectedVersion || !isFenceOf(deletion->fence, deletion->key))
     return std::nullopt;
@@ -152,8 +162,14 @@ LocalRefusal LeaderLocks::acquire(const AcquireLockDuty& duty, MonotonicTime dea
       return takeTurn(duty, std::move(command), deadline, respond);
     const std::vector<LockRequest> requests = lockRequestsOf(command.body);
     for (const LockRequest& request : requests)
-      if (auto refusal = whyNotNow(state, keeper_, request, loop_.now()))
+      if (auto refusal = whyNotNow(state, keeper_, request, loop_.now())) {
+        // A lock with a queue is never free between two holders, so this session could never get it
+        // otherwise.
+        const auto* lock = std::get_if<AcquireLock>(&command.body);
+        if (lock != nullptr && isPassing(*refusal) && queues_.hasQueue(lock->key))
+          queues_.reserve(lock->key, lock->session);
         return resultOf(*std::move(refusal), state);
+      }
     // The earlier request may get the lock and lose it again before this one is applied, which would then
     // skip the lock delay.
     for (const LockRequest& request : requests)
@@ -179,7 +195,7 @@ LocalRefusal LeaderLocks::takeTurn(const AcquireLockDuty& duty, Command command,
             responding(std::move(respond), state));
     return std::nullopt;
   }
-  const bool passes = refusal->code == OutcomeCode::Locked || refusal->code == OutcomeCode::LockDelayed;
+  const bool passes = isPassing(*refusal);
   DutyResult result = resultOf(*std::move(refusal), state);
   if (!passes || duty.wait <= Duration{}) {
     queues_.pause(lock.key, lock.session, duty.waiter, loop_.now() + (passes ? kTurnGrace : Duration{}));
@@ -265,7 +281,8 @@ void LeaderLocks::onProposed(const Command& command) {
   if (command.idempotency && outcomeOfRepeated(state, *command.idempotency)) return;
   queues_.leave(release->key, release->session);
   const LockRecord* lock = state.findLock(LockSpace::Values, release->key);
-  grantNext(release->key, lock != nullptr && lock->session == release->session);
+  // A grant behind a refused release would be refused too, and the waiter would lose its turn.
+  grantNext(release->key, lock != nullptr && lock->session == release->session && !release->mayExceedQuota);
 }
 
 void LeaderLocks::grantNext(const std::string& key, bool followsRelease) {

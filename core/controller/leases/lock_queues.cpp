@@ -5,6 +5,8 @@
 namespace clusterkit {
 namespace {
 
+constexpr MonotonicTime kUntilItsTurn = MonotonicTime::max();
+
 // The sizes include the containers' nodes, the session's id and an idempotency key.
 std::size_t placeBytes(const std::string& key) { return 512 + 2 * key.size(); }
 std::size_t requestBytes(const LockQueues::Request& request) {
@@ -25,21 +27,30 @@ void LockQueues::dropRequest(Place& place) {
   place.request.reset();
 }
 
+// Returns null if there is no room.
+LockQueues::Place* LockQueues::add(const std::string& key, const std::string& session) {
+  if (bytes_ + placeBytes(key) > kMaxLockQueueBytes) return nullptr;
+  auto& own = bySession_[session];
+  if (own.size() >= kMaxLocksOfSession) return nullptr;
+  const auto added = places_.try_emplace({key, ++lastNumber_}).first;
+  own.emplace(key, added);
+  bytes_ += placeBytes(key);
+  added->second.session = session;
+  added->second.keptUntil = kUntilItsTurn;
+  return &added->second;
+}
+
+void LockQueues::reserve(const std::string& key, const std::string& session) {
+  if (find(key, session) == nullptr) add(key, session);
+}
+
 bool LockQueues::enter(Request request, std::uint64_t waiter, MonotonicTime until) {
-  const std::string &key = request.lock.key, &session = request.lock.session;
-  Place* place = find(key, session);
-  if (place != nullptr) dropRequest(*place);
-  const std::size_t more = requestBytes(request) + (place == nullptr ? placeBytes(key) : 0);
-  if (bytes_ + more > kMaxLockQueueBytes) return false;
-  if (place == nullptr) {
-    auto& own = bySession_[session];
-    if (own.size() >= kMaxLocksOfSession) return false;
-    const auto added = places_.try_emplace({key, ++lastNumber_}).first;
-    own.emplace(key, added);
-    place = &added->second;
-    place->session = session;
-  }
-  bytes_ += more;
+  Place* place = find(request.lock.key, request.lock.session);
+  if (place == nullptr) place = add(request.lock.key, request.lock.session);
+  if (place == nullptr) return false;
+  dropRequest(*place);
+  if (bytes_ + requestBytes(request) > kMaxLockQueueBytes) return false;
+  bytes_ += requestBytes(request);
   place->waiter = waiter;
   place->waitsUntil = until;
   place->keptUntil = until + kTurnGrace;
@@ -77,6 +88,10 @@ std::vector<std::string> LockQueues::leaveAll(const std::string& session) {
 
 const LockQueues::Place* LockQueues::turn(const std::string& key, MonotonicTime now) {
   for (auto at = places_.lower_bound({key, 0}); at != places_.end() && at->first.first == key;) {
+    // Reservations that follow each other share their grace.
+    for (auto same = at;
+         same != places_.end() && same->first.first == key && same->second.keptUntil == kUntilItsTurn; ++same)
+      same->second.keptUntil = now + kTurnGrace;
     const Place& place = at++->second;
     if (now < place.keptUntil) return &place;
     leave(key, place.session);

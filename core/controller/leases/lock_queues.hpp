@@ -42,6 +42,9 @@ class LockQueues {
   // Puts the session at the end of the lock's queue, or replaces the request in its place. Returns false if
   // there is no room. An earlier request of the session has ended in either case.
   bool enter(Request request, std::uint64_t waiter, MonotonicTime until);
+  // Gives the session a place without a request, unless it has one. This is for a client that waits by
+  // itself, and tries again when it sees the lock free. Its kTurnGrace begins with its turn.
+  void reserve(const std::string& key, const std::string& session);
   // Ends the request `waiter`, and keeps its place until `keptUntil`. Does nothing if a later request has
   // replaced it.
   void pause(const std::string& key, const std::string& session, std::uint64_t waiter,
@@ -60,6 +63,7 @@ class LockQueues {
   using Places = std::map<std::pair<std::string, std::uint64_t>, Place>;  // by key and number
 
   Place* find(const std::string& key, const std::string& session);
+  Place* add(const std::string& key, const std::string& session);
   void dropRequest(Place& place);
 
   Places places_;

@@ -45,28 +45,28 @@ bool takesGzip(const Request& request) {
   return (request.method == Method::get || request.method == Method::head) && acceptsGzip(request);
 }
 
-bool Compressor::tryCompress(const Request& request, Response& response) {
+bool Compressor::tryCompress(const Request& request, Response& response, bool hasWaited) {
   if (!isCompressible(response)) return true;
-  if (takesGzip(request)) return compress(response, kMaxInlineGzipBytes);
+  if (takesGzip(request)) return compress(response, kMaxInlineGzipBytes, hasWaited);
   if (response.cacheControl == kRevalidate) response.with("Vary", "Accept-Encoding");  // Caches may store it.
   return true;
 }
 
 // Offloaded work may pass its responder on, for example to the node loop, which must not compress.
-void Compressor::compressResponseOf(Responder& responder) {
+void Compressor::compressResponseOf(Responder& responder, bool hasWaited) {
   responder.beforeAnswer(
-      [self = shared_from_this(), thread = std::this_thread::get_id()](Response& response) {
+      [self = shared_from_this(), hasWaited, thread = std::this_thread::get_id()](Response& response) {
         if (std::this_thread::get_id() == thread && isCompressible(response))
-          self->compress(response, std::numeric_limits<std::size_t>::max());
+          self->compress(response, std::numeric_limits<std::size_t>::max(), hasWaited);
       });
 }
 
 // Returns false if the body has more than `maxBytes`, and has not been compressed before.
-bool Compressor::compress(Response& response, std::size_t maxBytes) {
+bool Compressor::compress(Response& response, std::size_t maxBytes, bool hasWaited) {
   Bytes plain = std::move(response.body).share();
   const bool isShared = plain.use_count() > 1;
   response.body = Body(plain);
-  if (!isShared && plain->size() < kMinGzipBytes) return true;
+  if (!isShared && (hasWaited || plain->size() < kMinGzipBytes)) return true;
   Bytes compressed = isShared ? find(plain) : nullptr;
   if (!compressed) {
     if (plain->size() > maxBytes) return false;

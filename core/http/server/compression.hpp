@@ -30,17 +30,19 @@ bool takesGzip(const Request& request);
 
 // An HTTP loop and its render thread share one Compressor, which must be owned by a shared_ptr. It remembers
 // the compressed form of a shared body while somebody else keeps that body.
+//
+// One change may end thousands of waits at once. So after a wait, only a shared body is compressed.
 class Compressor : public std::enable_shared_from_this<Compressor> {
  public:
   // Compresses the response on the loop if that is due. Returns false if that would take too long: the caller
   // then has to send the response through the render thread.
-  bool tryCompress(const Request& request, Response& response);
+  bool tryCompress(const Request& request, Response& response, bool hasWaited);
   // Compresses what `responder` is given on the calling thread, which is the render thread. A large list is
   // thus compressed before the next one is written.
-  void compressResponseOf(Responder& responder);
+  void compressResponseOf(Responder& responder, bool hasWaited);
 
  private:
-  bool compress(Response& response, std::size_t maxBytes);
+  bool compress(Response& response, std::size_t maxBytes, bool hasWaited);
   Bytes find(const Bytes& plain);
   void keep(const Bytes& plain, Bytes compressed);
 

@@ -16,7 +16,8 @@ namespace {
 
 constexpr int kPiecesPerTurn = 16;             // of one stream, before other clients have their turn
 constexpr std::size_t kMaxOffloaded = 65'536;  // includes the work of clients that have disconnected
-// A client that only closes its sending side does so right after its request. A later close means that it has given up.
+// A client that only closes its sending side does so right after its request. A later close means that it has
+// given up.
 constexpr std::chrono::seconds kHalfCloseTime{1};
 // A connection over the limit occupies one of the few descriptors that probes and other renewals need.
 constexpr std::chrono::milliseconds kMaxPollOverLimit{100};
@@ -89,11 +90,14 @@ void Connection::beginPoll(PollBegin begin, MonotonicTime now) {
   const bool wait = begin.deadline > now && !inputEnded_ && !stopping_ && request_.method != Method::head;
   if (poll_ && !wait) giveUpPoll(now);
   if (!poll_ || beginWaiting()) return;
-  // The poll has looked once, so a client that keeps retrying still gets every change.
-  Response refusal = environment_.handler.errors()(
+  // The poll has looked once, so a client that keeps retrying still gets every change. A write
+  // that waits has already begun.
+  Response refusal = environment_.handler.errors()(toldTo(
+      request_.method,
       {ErrorCode::tooManyRequests,
        "too many requests are waiting; watch a prefix instead of many keys, or raise http.max_connections "
-       "and http.max_connections_per_source"});
+       "and http.max_connections_per_source",
+       Applied::unknown}));
   refusal.close = true;
   answer(std::move(refusal), now);
 }
@@ -134,10 +138,11 @@ void Connection::offload(Continuation work, MonotonicTime now) {
   const ErrorWriter errors = environment_.handler.errors();
   const std::shared_ptr<Compressor> compressor = takesGzip(request_) ? environment_.compressor : nullptr;
   Task task = [wanted = std::weak_ptr(offloaded_), mailbox = environment_.mailbox, errors, compressor,
-               request = RequestId{id_, serial_}, method = request_.method, work = std::move(work)] {
+               hasWaited = countsAsWaiting_, request = RequestId{id_, serial_}, method = request_.method,
+               work = std::move(work)] {
     if (wanted.expired()) return;
     Responder responder(mailbox, request, method, errors);
-    if (compressor) compressor->compressResponseOf(responder);
+    if (compressor) compressor->compressResponseOf(responder, hasWaited);
     runGuarded(work, responder);
   };
   std::string problem = "too many large responses are waiting to be written";

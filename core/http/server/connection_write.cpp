@@ -32,7 +32,7 @@ void Connection::refuse(const Error& error, MonotonicTime now) {
 }
 
 void Connection::answer(Response response, MonotonicTime now) {
-  if (!environment_.compressor->tryCompress(request_, response))
+  if (!environment_.compressor->tryCompress(request_, response, countsAsWaiting_))
     return offload([large = std::move(response)](Responder& to) mutable { to.respond(std::move(large)); },
                    now);
   endJsonLineForCurl(request_, response);

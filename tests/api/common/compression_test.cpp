@@ -4,9 +4,11 @@
 #include <gmock/gmock.h>
 
 #include "api/support/api_fixture.hpp"
+#include "base/json_body.hpp"
 #include "http/support/answering_server.hpp"
 #include "http/support/gunzipped.hpp"
 #include "http/support/render_thread.hpp"
+#include "support/eventually.hpp"
 
 namespace clusterkit::http::test {
 namespace {
@@ -49,6 +51,15 @@ TEST_F(CompressedLists, ValuesAndSmallResponsesAreNotCompressed) {
     EXPECT_EQ(get(target, kAcceptGzip).header("Content-Encoding"), "") << target;
 }
 
+TEST_F(CompressedLists, TheOwnResponseOfAWatcherThatHasWaitedIsNotCompressed) {
+  const std::string cursor = JsonBody(get("/v1/watch?key=a").body).requiredText("cursor");
+  RawClient client(server_.port());
+  client.send("GET /v1/watch?key=a&cursor=" + cursor + " HTTP/1.1\r\nHost: test\r\n" + kAcceptGzip + "\r\n");
+  ASSERT_TRUE(clusterkit::test::eventually([this] { return server_.stats().waiting == 1; }));
+  cluster_.apply(SetValue{"a", std::string(kMinGzipBytes, 'x'), {}});
+  EXPECT_GT(client.receive().value().body.size(), kMinGzipBytes);
+}
+
 TEST_F(CompressedLists, ACompressedMapHasAWeakEtagThatStillMatches) {
   cluster_.apply(SetGroup{"large", 1000});
   expectCompressed("/v1/groups/large");
@@ -71,7 +82,7 @@ TEST(Compression, ASharedBodyIsCompressedOnceAndForgottenAfterItsEnd) {
   const auto compressed = [&compressor](const Bytes& plain) {
     Response response;
     response.body = Body(plain);
-    EXPECT_TRUE(compressor->tryCompress(gzipRequest(Method::get), response));
+    EXPECT_TRUE(compressor->tryCompress(gzipRequest(Method::get), response, true));
     return std::move(response.body).share();
   };
   Bytes plain = std::make_shared<const std::string>(kMinSharedGzipBytes, 'x');
@@ -85,9 +96,9 @@ TEST(Compression, ASharedBodyIsCompressedOnceAndForgottenAfterItsEnd) {
 TEST(Compression, LeavesResponsesToWritesAndThoseWithNoTransformAlone) {
   const auto compressor = std::make_shared<Compressor>();
   Response response = jsonResponse(std::string(kMinGzipBytes, 'x'));
-  EXPECT_TRUE(compressor->tryCompress(gzipRequest(Method::post), response));
+  EXPECT_TRUE(compressor->tryCompress(gzipRequest(Method::post), response, false));
   response.cacheControl = kNoStoreNoTransform;
-  EXPECT_TRUE(compressor->tryCompress(gzipRequest(Method::get), response));
+  EXPECT_TRUE(compressor->tryCompress(gzipRequest(Method::get), response, false));
   EXPECT_EQ(response.body.view().size(), kMinGzipBytes);
 }
 

@@ -84,6 +84,19 @@ TEST_F(LockWaitApi, DoesNotKnowTheOutcomeIfTheLeaderIsLostAfterItWasQueued) {
   expectError(put(target("5m"), ""), 503, "no_leader", "not_applied");
 }
 
+TEST_F(LockWaitApi, DoesNotKnowTheOutcomeIfTooManyRequestsWait) {
+  ServerOptions options;
+  options.maxConnectionsPerSource = 64;
+  server_.limit(options);
+  const std::string cursor = JsonBody(get("/v1/watch?key=a").body).requiredText("cursor");
+  std::vector<RawClient> clients;
+  for (int n = 0; n < 63; ++n)
+    clients.emplace_back(server_.port())
+        .send("GET /v1/watch?key=a&cursor=" + cursor + " HTTP/1.1\r\nHost: test\r\n\r\n");
+  ASSERT_TRUE(eventually([this] { return server_.stats().waiting == 63; }));
+  expectError(put(target("5m"), ""), 429, "too_many_requests", "unknown");
+}
+
 TEST_F(LockWaitApi, RefusesAWaitWithoutAcquire) {
   EXPECT_THAT(put("/v1/kv/job?wait=1s", "").body, HasSubstr("wait applies only to acquire"));
   expectError(put(target("soon"), ""), 400, "invalid", "not_applied");

@@ -59,6 +59,7 @@ class LockQueue : public testing::Test {
   const Plan plan_ = [] {
     Plan plan = withDuties(3);
     plan.facts.idempotencyRetain = 8;
+    plan.facts.valueQuotaBytes = 4096;
     return plan;
   }();
   Cluster cluster_{plan_, Trace::Echo::Silent};
@@ -163,6 +164,24 @@ TEST_F(LockQueue, ARequestWithoutAWaitIgnoresTheQueueWhichThenContinues) {
   EXPECT_EQ(holderAfter(100ms), bob_);
 }
 
+TEST_F(LockQueue, LeavesTheLockFreeAtTheTurnOfClientsThatWaitByThemselves) {
+  wait(bob_);
+  for (const std::string& session : {cat_, dan_}) EXPECT_FALSE(isGranted(wait(session, 0s, 0)));
+  release(ann_);
+  wait(ann_);
+  EXPECT_EQ(holderAfter(10s), bob_);
+  release(bob_);
+  EXPECT_EQ(holderAfter(800ms), "nobody");
+  EXPECT_EQ(holderAfter(400ms), ann_);
+}
+
+TEST_F(LockQueue, AReleaseThatExceedsTheQuotaCostsNobodyItsTurn) {
+  for (const std::string& session : {bob_, cat_}) wait(session);
+  ASSERT_EQ(write(ReleaseLock{"job", std::string(5000, 'x'), ann_}).code, OutcomeCode::QuotaExceeded);
+  write(ReleaseLock{"job", "done", ann_});
+  EXPECT_EQ(holderAfter(100ms), bob_);
+}
+
 TEST_F(LockQueue, GrantsOnceToAWaiterWhoseKnownIndexHasAgedMeanwhile) {
   const Idempotency key{"bob", state().appliedIndex};
   ASSERT_TRUE(wait(bob_, 5min, 1, key).queuedIn);
@@ -186,7 +205,8 @@ TEST(LockQueues, RefusesRequestsBeyondItsMemoryAndRecoversAllOfIt) {
   };
   const int count = fill();
   EXPECT_EQ(count, 63);
-  queues.leaveAll("0");
+  EXPECT_EQ(queues.leaveAll("0"), std::vector<std::string>{"job"});
+  queues.leave("job", std::to_string(count));
   queues.pause("job", "1", 1, {});
   EXPECT_EQ(queues.turn("job", MonotonicTime(1min)), nullptr);
   EXPECT_FALSE(queues.hasQueue("job"));

@@ -159,11 +159,12 @@ bool Contender::contendThroughOutages(const std::string& value, Duration wait) {
 }
 
 bool Contender::acquire(const std::string& value, Duration wait) {
-  if (stopped()) return false;  // Giving up would abandon a lock that is held.
+  if (stopped()) return false;
   const auto giveUp = [this](Settle how) {
     setAcquiring(false);
     abandonSession(how);
   };
+  const bool wasHeld = held();
   setAcquiring(true);
   try {
     if (contendThroughOutages(value, wait)) {
@@ -177,7 +178,10 @@ bool Contender::acquire(const std::string& value, Duration wait) {
     giveUp(Settle::TryNow);
     throw;
   }
-  giveUp(stopped() ? Settle::InBackground : Settle::TryNow);
+  if (stopped() && wasHeld && held())
+    setAcquiring(false);  // Giving up would abandon the lock.
+  else
+    giveUp(stopped() ? Settle::InBackground : Settle::TryNow);
   return false;
 }
 

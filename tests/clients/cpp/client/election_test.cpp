@@ -95,7 +95,11 @@ TEST_F(Contending, StoppedLockReleasesWhatItsWaitMayHaveAcquired) {
 TEST_F(Contending, StoppedLockKeepsWhatItHolds) {
   Lock lock(nodes, "k");
   ASSERT_TRUE(lock.acquire(1min));
+  node.on("PUT /v1/kv/k?acquire", noLeader());
+  auto again = std::async(std::launch::async, [&] { return lock.acquire(1min); });
+  EXPECT_TRUE(node.hears("PUT /v1/kv/k?acquire", 2));
   lock.stop();
+  EXPECT_FALSE(again.get());
   EXPECT_FALSE(lock.acquire(1min));
   EXPECT_TRUE(lock.held());
   EXPECT_TRUE(lock.release());
