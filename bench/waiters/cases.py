@@ -14,16 +14,16 @@ from collections.abc import Iterator
 from turns.cluster import encoded, send_all
 from waiters import clients
 from waiters.clients import Program
-from waiters.meters import cpu_seconds, descriptors, loopback_bytes, settle, threads, wake_ups
+from waiters.meters import cpu_seconds, descriptors, loopback_bytes, settle, threads
 from waiters.servers import Catalog, LockService, Servers, servers_for
 
 Figures = dict[str, float]
 
 WATCHERS, SMALL_SERVICE, FEW_CONTENDERS = 30, 3, 3
-IDLE_SECONDS = 5  # Each poll and each renewal recurs once in this time.
+IDLE_SECONDS = 5  # Each renewal, and each poll of a service or a lock, recurs once in this time.
 PAUSE = 0.02  # These seconds end a round, so that it includes the requests with which the clients wait again.
 MIN_ROUNDS, MAX_ROUNDS, ROUNDS_SECONDS = 4, 40, 1.5
-PUT_BATCHES, PUTS_PER_BATCH = 9, 60
+PUT_BATCHES, PUTS_PER_BATCH = 15, 30
 
 
 @dataclasses.dataclass
@@ -81,7 +81,7 @@ def rounds() -> Iterator[int]:
 
 def idle(servers: Servers, program: Program) -> Figures:
     def used() -> list[float]:
-        return [wake_ups(program.pid), loopback_bytes(), cpu_seconds([program.pid]), cpu_seconds(servers.pids),
+        return [int(program("wake-ups")[0]), loopback_bytes(), cpu_seconds([program.pid]), cpu_seconds(servers.pids),
                 time.monotonic()]
 
     settle([*servers.pids, program.pid])
@@ -205,26 +205,41 @@ def election(trial: Trial) -> Figures:
 
 
 def puts(trial: Trial) -> Figures:
-    """Two clusters take turns, because a machine's speed drifts. Only the second has watchers."""
+    """Two clusters take turns, because a machine's speed drifts. Only the second has watchers.
+
+    A cluster's idle cost, such as that of polls that time out, is measured during the other's turn, and subtracted.
+    """
     plain, watched = trial.start_lock_service(), trial.start_lock_service()
     connections = {servers: trial.connect(servers) for servers in (plain, watched)}
     program = trial.start_program(watched)
     for number in range(trial.size):
         program("watch-key", f"config/{number % 100}")
     settle([*watched.pids, program.pid])
-    costs: dict[LockService, list[float]] = {plain: [], watched: []}
-    for _ in range(PUT_BATCHES):
-        for servers, connection in connections.items():
-            before = cpu_seconds(servers.pids)
-            for number in range(PUTS_PER_BATCH):
-                write(connection, *servers.put(f"user/{number}"))
-            costs[servers].append((cpu_seconds(servers.pids) - before) / PUTS_PER_BATCH)
-    return {"alone": statistics.median(costs[plain]), "watched": statistics.median(costs[watched]),
-            "ratio": statistics.median(b / a for a, b in zip(costs[plain], costs[watched]))}
+
+    def batch(busy: LockService, other: LockService) -> tuple[float, float, float]:
+        """Returns the seconds of a put, and the CPU time that each of the two clusters has used meanwhile."""
+        def used() -> list[float]:
+            return [time.monotonic(), cpu_seconds(busy.pids), cpu_seconds(other.pids)]
+
+        before = used()
+        for number in range(PUTS_PER_BATCH):
+            write(connections[busy], *busy.put(f"user/{number}"))
+        seconds, busy_cpu, other_cpu = ((after - earlier) / PUTS_PER_BATCH for earlier, after in zip(before, used()))
+        return seconds, busy_cpu, other_cpu
+
+    def pair() -> Figures:
+        plain_seconds, plain_busy, watched_idle = batch(plain, watched)
+        watched_seconds, watched_busy, plain_idle = batch(watched, plain)
+        alone = plain_busy - plain_idle / watched_seconds * plain_seconds
+        beside = watched_busy - watched_idle / plain_seconds * watched_seconds
+        return {"alone": alone, "watched": beside, "ratio": beside / alone, "gross_ratio": watched_busy / plain_busy}
+
+    pairs = [pair() for _ in range(PUT_BATCHES)]
+    return {name: statistics.median(each[name] for each in pairs) for name in pairs[0]}
 
 
 def idle_program(servers: Servers, program: Program) -> Figures:
-    return idle(servers, program) | {"descriptors": descriptors(program.pid), "threads": len(threads(program.pid))}
+    return idle(servers, program) | {"descriptors": descriptors(program.pid), "threads": threads(program.pid)}
 
 
 def registrations(trial: Trial) -> Figures:

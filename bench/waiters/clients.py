@@ -14,6 +14,7 @@ await TEXT COUNT      Consumes records until COUNT of them were TEXT.
 lock-once KEY         Acquires and releases a lock with the shared client.
 register SERVICE ID   Keeps an instance registered with the shared client.
 hook                  Starts a Go program with a partition hook.
+wake-ups              Returns the voluntary context switches so far. Unlike /proc, it includes threads that have ended.
 """
 
 import contextlib

@@ -1,6 +1,5 @@
 """Reads what processes and the loopback interface have used so far."""
 
-import contextlib
 import os
 import pathlib
 import time
@@ -20,17 +19,8 @@ def cpu_seconds(pids: Iterable[int]) -> float:
     return sum(time.clock_gettime(~pid << 3 | 2) for pid in pids)
 
 
-def threads(pid: int) -> list[pathlib.Path]:
-    return list(pathlib.Path(f"/proc/{pid}/task").iterdir())
-
-
-def wake_ups(pid: int) -> int:
-    """Counts the voluntary context switches of the threads that still exist."""
-    total = 0
-    for thread in threads(pid):
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            total += int((thread / "status").read_text("utf-8").partition("\nvoluntary_ctxt_switches:")[2].split()[0])
-    return total
+def threads(pid: int) -> int:
+    return len(os.listdir(f"/proc/{pid}/task"))
 
 
 def descriptors(pid: int) -> int:

@@ -72,7 +72,7 @@ TABLES = {
                       "candidates", (10, 100), HANDOVER + IDLE),
     "puts": Table("Puts beside idle watchers of other keys", cases.puts, ("etcd", *OURS), "watchers", (300, 3000),
                   [Column("servers' CPU without watchers", "alone", MS), Column("with watchers", "watched", MS),
-                   Column("ratio", "ratio")]),
+                   Column("ratio", "ratio"), Column("ratio with the idle cost", "gross_ratio")]),
     "registrations": Table("Idle registrations of one client", cases.registrations, ("etcd", *OURS), "registrations",
                            (100, 1000), IDLE_PROGRAM),
     "hook": Table("An idle Go program with a hook", cases.hook, ("go",), "", (1,), IDLE_PROGRAM),

@@ -1,5 +1,7 @@
 // The program of bench/waiting.py for the C++ client. bench/waiters/clients.py describes the commands. An
 // exception on any thread ends the program.
+#include <sys/resource.h>
+
 #include <chrono>
 #include <clusterkit/election.hpp>
 #include <clusterkit/lock.hpp>
@@ -63,12 +65,19 @@ void requireAcquired(bool isAcquired) {
   if (!isAcquired) throw std::runtime_error("a lock was not acquired within an hour");
 }
 
+std::string wakeUps() {
+  rusage usage{};
+  ::getrusage(RUSAGE_SELF, &usage);
+  return std::to_string(usage.ru_nvcsw);
+}
+
 class Program {
  public:
   explicit Program(const char* address) : addresses_{address} {}
 
   std::string run(const std::string& command, const std::string& first, const std::string& second) {
     if (command == "handover") return handOver(queues_.at(first));
+    if (command == "wake-ups") return wakeUps();
     const std::map<std::string_view, std::function<void()>> commands{
         {"watch", [&] { watchService(first); }},
         {"watch-shared", [&] { watchService(first); }},

@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -86,9 +87,14 @@ func main() {
 	commands["await"] = await
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		words, result := append(strings.Fields(lines.Text()), "", ""), ""
-		if words[0] == "handover" {
+		switch words[0] {
+		case "handover":
 			result = queues[words[1]].handOver()
-		} else {
+		case "wake-ups":
+			var usage syscall.Rusage
+			check(syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+			result = fmt.Sprint(usage.Nvcsw)
+		default:
 			commands[words[0]](words[1], words[2])
 		}
 		fmt.Println("ok", result)

@@ -3,6 +3,7 @@
 import asyncio
 import collections
 import dataclasses
+import resource
 import sys
 import time
 from collections.abc import Awaitable, Callable
@@ -62,6 +63,9 @@ class Program:
         for _ in range(int(count)):
             while await self._seen.get() != text:
                 pass
+
+    async def do_wake_ups(self) -> str:
+        return str(resource.getrusage(resource.RUSAGE_SELF).ru_nvcsw)
 
     async def do_handover(self, key: str) -> str:
         old = self._holders.get(key) or await self._granted[key].get()

@@ -10,6 +10,7 @@ import http.client
 import json
 import os
 import queue
+import resource
 import sys
 import threading
 import time
@@ -118,6 +119,9 @@ class Program:
         for _ in range(int(count)):
             while self._seen.get() != text:
                 pass
+
+    def do_wake_ups(self) -> str:
+        return str(resource.getrusage(resource.RUSAGE_SELF).ru_nvcsw)
 
     def do_handover(self, key: str) -> str:
         old = self._holders.get(key) or self._granted[key].get()
