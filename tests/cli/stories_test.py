@@ -318,12 +318,12 @@ class Values(Story):
 
     def test_are_not_imported_when_the_end_of_a_large_file_is_wrong(self) -> None:
         node = self.add_node()
-        export = json.dumps([{"key": f"k{n}", "value": "A" * 400_000} for n in range(8)]).encode()
+        export = json.dumps([{"key": f"k{n}", "value": "A" * 400_000} for n in range(5)]).encode()
         for wrong in export[:-1], export[:-1] + b',{"key":"z","value":"*"}]', export + b"\xe9":
             self.assertEqual(self.piped("kv import", wrong).code, 2)
         self.assertEqual(node.json("/v1/kv")["keys"], [])
         result = self.piped("kv import", export, TMPDIR="absent")
-        self.assertEqual(result.text, "imported 8 values\n")
+        self.assertEqual(result.text, "imported 5 values\n")
         self.assertEqual(result.error.count(b"a temporary file in absent: No such file or directory"), 1)
 
     def test_are_not_listed_when_a_later_page_fails(self) -> None:
