@@ -70,20 +70,21 @@ func (c *Client) WatchService(ctx context.Context, name string, tags ...string) 
 	return w, nil
 }
 
-// Instances returns a copy of the list, ordered by node and then by ID. It sends no request, and returns the
-// last list after the watch has ended.
+// Instances returns a deep copy of the list, ordered by node and then by ID. It sends no request, and returns
+// the last list after the watch has ended.
 func (w *ServiceWatch) Instances() []Instance {
 	instances, _ := w.current()
 	return instances.match(nil).copyList()
 }
 
-// Wait returns a copy of the list as soon as it differs from known, which is usually the previous result of
-// Wait or Instances. The order of known does not matter. Wait keeps waiting through outages. It fails with
+// Wait returns the list as soon as it differs from known, which is usually the previous result of Wait or
+// Instances. The order of known does not matter. Wait keeps waiting through outages. It fails with
 // [ErrCanceled] when ctx or the watch ends, and with [ErrClosed] when the client is closed.
 //
-// The result is a new slice that shares nothing with the watch, so the program may sort, filter or change it.
-// An instance that is unchanged shares its Tags and Meta with the one in known. [ServiceWatch.Instances]
-// copies those too, which costs several times as much.
+// The result is a new slice that shares nothing with the watch, so the program may sort or filter it. But an
+// instance that equals one in known shares its Tags and Meta with that one, so a change to their elements
+// shows in both lists, and races with a goroutine that reads the other. Copy them before you change them, or
+// use [ServiceWatch.Instances], whose result shares nothing and costs several times as much.
 func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, error) {
 	instances, changed := w.current()
 	match := instances.match(known)
