@@ -37,6 +37,10 @@ type Client struct {
 
 	cleanupTimeout time.Duration // for the release of what would expire by itself
 	acquireGrace   time.Duration // The acquisition of TryLock outlasts its context by this long.
+	closeGrace     time.Duration // Close waits this long for lockWork.
+
+	acquisitions lifetime.Lifetime // It ends before the calls do, because the cleanup sends requests.
+	lockWork     lifetime.Pending  // It counts the acquisitions and the releases.
 
 	mutex         sync.Mutex // guards the rest
 	closing       bool
@@ -64,7 +68,8 @@ func NewClient(config Config) (*Client, error) {
 		registrations: map[*Registration]struct{}{},
 		clusterWide:   known.NewRecentMap(maxClusterWide),
 	}
-	c.owners.client, c.cleanupTimeout, c.acquireGrace = c, time.Second, maxUrgentPause
+	c.cleanupTimeout, c.acquireGrace, c.closeGrace = time.Second, maxUrgentPause, time.Second
+	c.owners.client = c
 	c.owners.changed, c.owners.age.confirmed = newSignal(), newSignal()
 	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale
 	c.owners.lease.IsIgnored = config.AllowStalePrimary
@@ -115,9 +120,11 @@ func (c *Client) ClusterID() string {
 // Config.Timeout to finish. It then ends all calls and streams with [ErrClosed], and waits for all callbacks
 // and hooks, so none of those may wait for Close.
 //
-// Close cancels the context of each [Lock] and [Term], but does not release them, and it stops the releases
-// that continue in the background. Call [Lock.Unlock] or [Election.Resign] first, or others have to wait for
-// the expiry.
+// Calls that wait for a lock or campaign end first, and give up what they were granted at that moment. Close
+// waits up to a second for that and for the releases that are under way, and then stops them.
+//
+// Close cancels the context of each [Lock] and [Term], but does not release them. Call [Lock.Unlock] or
+// [Election.Resign] first, or others have to wait for the expiry.
 //
 // Close returns an error if the cluster has not confirmed a worker's leave or a deregistration. The client is
 // closed in any case.
@@ -150,6 +157,8 @@ func (c *Client) Close() error {
 		case <-closeCtx.Done():
 		}
 	}
+	c.acquisitions.Cancel()
+	c.lockWork.Wait(c.closeGrace)
 	c.calls.lifetime.End() // it owns the workers' goroutines, too
 	c.timers.Close()
 	c.calls.connections.closeIdle()

@@ -327,6 +327,13 @@ func TestAServiceWatchAppliesChangesAndTakesAnEmptyResponseAsAConfirmation(t *te
 	expectPoll(t, calls, "8", "5000ms")
 }
 
+func TestWaitSharesUnchangedInstancesWithKnownAndNothingWithTheWatch(t *testing.T) {
+	_, w, _ := watchingClient(t, "0")
+	known := append(w.Instances(), Instance{ID: "gone"})
+	expect.Must(w.Wait(background, known))[0].Tags[0] = "changed"
+	expect.Equal(t, []string{known[0].Tags[0], w.Instances()[0].Tags[0]}, []string{"changed", "eu"})
+}
+
 func TestAServiceListNeverChangesAndIsComparedByItsContent(t *testing.T) {
 	c, w, calls := watchingClient(t, "0")
 	first := expect.Must(w.WaitList(background, ServiceList{}))

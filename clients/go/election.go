@@ -66,7 +66,7 @@ func (e *Election) Campaign(ctx context.Context, value string) (*Term, error) {
 	}
 	taker := lockTaker{client: e.client, key: e.key, options: e.options, waits: true}
 	taker.kind, taker.value = electionSession, []byte(value)
-	won, err := taker.await(ctx)
+	won, err := e.client.takeLock(ctx, taker.await)
 
 	e.mutex.Lock()
 	defer e.mutex.Unlock()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"clusterkit/internal/expect"
+	"clusterkit/internal/known"
 )
 
 // campaign answers the requests of a campaign up to its acquisition, which it returns.
@@ -35,7 +36,7 @@ func win(t *testing.T, e *Election, calls <-chan call) *Term {
 	go func() { won <- expect.Must(e.Campaign(background, "me")) }()
 	acquire := campaign(t, calls, "s")
 	expect.Error(t, expect.ErrorOf(e.Campaign(background, "concurrent")), ErrInvalid)
-	acquire.respond(200, "{}", lockIndexHeader, "52")
+	acquire.respond(200, "{}", lockIndexHeader, "52", clusterHeader, firstGeneration)
 	return expect.Receive(t, won)
 }
 
@@ -52,20 +53,21 @@ func TestALeaderResignsWithAFencedDeleteAndCannotCampaignTwice(t *testing.T) {
 	expect.Error(t, expect.ErrorOf(e.Campaign(background, "other")), ErrInvalid)
 
 	result := inBackground(func() error { return e.Resign(background) })
-	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
 	remove := expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52")
+	expect.Equal(t, remove.Header.Get(clusterHeader), firstGeneration)
 	expect.Error(t, term.Context().Err(), context.Canceled)
 	remove.refuse(409, ErrFenced)
 	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
 	expect.NoError(t, expect.Receive(t, result))
 }
 
-func TestAResignationLeavesAKeyThatItsSessionDoesNotHold(t *testing.T) {
+func TestAResignationAtAnyClusterLeavesAKeyThatItsSessionDoesNotHold(t *testing.T) {
 	for _, respond := range []func(call){
 		func(read call) { read.heldBy("other", "52", firstGeneration) }, // A new cluster has reused the number.
 		func(read call) { read.refuse(404, ErrNotFound) },
 	} {
 		c, e, calls := candidate(t)
+		c.calls.identity = expect.Must(known.NewIdentity(known.Any))
 		win(t, e, calls)
 		result := inBackground(func() error { return e.Resign(background) })
 		respond(expectCall(t, calls, "GET /v1/kv/job"))
@@ -73,6 +75,33 @@ func TestAResignationLeavesAKeyThatItsSessionDoesNotHold(t *testing.T) {
 		expect.NoError(t, expect.Receive(t, result))
 		c.Close()
 	}
+}
+
+func TestAResignationReadsTheKeyBeforeItIsRepeatedInTheBackground(t *testing.T) {
+	_, e, calls := candidate(t)
+	win(t, e, calls)
+	ctx, cancel := context.WithCancel(background)
+	result := inBackground(func() error { return e.Resign(ctx) })
+	expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52")
+	cancel()
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
+	expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52").respond(200, "{}")
+	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
+	expect.Error(t, expect.Receive(t, result), ErrCanceled)
+}
+
+func TestCloseResignsWhatACampaignWasGranted(t *testing.T) {
+	c, e, calls := candidate(t)
+	c.closeGrace = time.Hour
+	result := inBackground(func() error { return expect.ErrorOf(e.Campaign(background, "me")) })
+	campaign(t, calls, "s")
+	closed := inBackground(c.Close)
+	expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=0s").respond(200, "{}", lockIndexHeader, "52")
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
+	expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52").respond(200, "{}")
+	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
+	expect.Error(t, expect.Receive(t, result), ErrClosed)
+	expect.NoError(t, expect.Receive(t, closed))
 }
 
 func TestACampaignGivesUpALostTermAndUsesANewSession(t *testing.T) {
@@ -119,7 +148,6 @@ func TestResignAwaitsAResignationThatIsUnderWay(t *testing.T) {
 	_, e, calls := candidate(t)
 	win(t, e, calls)
 	first := inBackground(func() error { return e.Resign(background) })
-	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
 	remove := expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52")
 	second := inBackground(func() error { return e.Resign(background) })
 	expectNothing(t, second) // Its caller would close the client, which ends the first call.

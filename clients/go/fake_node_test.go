@@ -91,6 +91,7 @@ func newTestClient(t *testing.T, timeout time.Duration, addresses ...string) *te
 	c.Client = expect.Must(NewClient(Config{Addresses: addresses, Timeout: timeout, ErrorLog: log.New(c, "", 0)}))
 	c.now.Store(time.Hour)
 	c.clock, c.timers, c.cleanupTimeout = c.now.Load, lease.NewTimers(c.now.Load), timeout
+	c.closeGrace = 0 // Many tests leave a release without a response.
 	t.Cleanup(func() {
 		c.Close()
 		expect.NoGoroutinesLeft(t)

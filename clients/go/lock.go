@@ -46,10 +46,11 @@ type Lock struct {
 // place.
 //
 // When ctx ends, the error matches that of ctx, and also [ErrLocked] if the lock was not free, or else
-// [ErrCanceled]. A permanent error, such as [ErrForbidden], ends the wait at once.
+// [ErrCanceled]. A permanent error, such as [ErrForbidden], ends the wait at once, and [Client.Close] ends it
+// with [ErrClosed].
 func (c *Client) Lock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
 	taker := lockTaker{client: c, key: key, options: options, waits: true}
-	return taker.await(ctx)
+	return c.takeLock(ctx, taker.await)
 }
 
 // TryLock is like [Client.Lock], but does not wait for the lock, and takes a free lock even if others are
@@ -57,13 +58,21 @@ func (c *Client) Lock(ctx context.Context, key string, options LockOptions) (*Lo
 // unavailable.
 func (c *Client) TryLock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
 	taker := lockTaker{client: c, key: key, options: options}
-	defer taker.endSession()
-	lock, err := taker.try(ctx)
-	if errors.Is(err, ErrLockLost) { // a frozen node has used up the time of the session
-		lock, err = taker.try(ctx)
+	return c.takeLock(ctx, taker.once)
+}
+
+// takeLock runs an acquisition. Close cancels it, and waits for its cleanup before it ends all calls.
+func (c *Client) takeLock(caller context.Context, take func(context.Context) (*Lock, error)) (*Lock, error) {
+	c.lockWork.Begin()
+	defer c.lockWork.Done()
+	ctx, leave, ok := c.acquisitions.Enter(caller)
+	if !ok {
+		return nil, closedError(NotApplied)
 	}
-	if errors.Is(err, ErrLockDelayed) {
-		return nil, newError(ErrLocked, NotApplied, "%s", details(err).Message).with(err)
+	defer leave()
+	lock, err := take(ctx)
+	if errors.Is(err, context.Canceled) && caller.Err() == nil && c.acquisitions.HasEnded() {
+		return nil, closedError(details(err).Outcome)
 	}
 	return lock, err
 }
@@ -93,6 +102,8 @@ func (l *Lock) Err() error { return l.session.err() }
 // closed. Further calls return the result of the first.
 func (l *Lock) Unlock(ctx context.Context) error {
 	l.unlock.Do(func() {
+		l.session.client.lockWork.Begin()
+		defer l.session.client.lockWork.Done()
 		l.unlockErr = l.Err()
 		l.session.stop(errors.New("it was released"))
 		pending := l.session.releaseStep(l.key)
@@ -114,7 +125,7 @@ func (l *Lock) release(ctx context.Context) error {
 		ctx, cancel = context.WithTimeout(context.Background(), l.session.client.cleanupTimeout)
 		defer cancel()
 	}
-	err := l.session.release(ctx, l.key, 0)
+	err := l.session.release(ctx, l.key, l.index, 0)
 	if failure := details(err); failure.status == http.StatusConflict && failure.Outcome == NotApplied {
 		return newError(ErrLockLost, NotApplied, "%s", failure.Message)
 	}
@@ -137,6 +148,19 @@ type lockTaker struct {
 
 func isNotFree(failure *Error) bool {
 	return failure.Code == ErrLocked || failure.Code == ErrLockDelayed
+}
+
+// once does not wait for the lock.
+func (t *lockTaker) once(ctx context.Context) (*Lock, error) {
+	defer t.endSession()
+	lock, err := t.try(ctx)
+	if errors.Is(err, ErrLockLost) { // a frozen node has used up the time of the session
+		lock, err = t.try(ctx)
+	}
+	if errors.Is(err, ErrLockDelayed) {
+		return nil, newError(ErrLocked, NotApplied, "%s", details(err).Message).with(err)
+	}
+	return lock, err
 }
 
 // await tries until it has the lock, ctx ends, or the cluster refuses for a reason that waiting cannot fix.

@@ -134,6 +134,64 @@ func TestLockReleasesWhatItMayHaveGotWhenItGivesUp(t *testing.T) {
 	expect.Equal(t, errors.Is(err, ErrLocked), false)
 }
 
+func TestCloseReleasesWhatAWaiterWasGranted(t *testing.T) {
+	for _, code := range []Code{ErrCanceled, ErrClosed} {
+		ctx, cancel := context.WithCancel(background)
+		defer cancel()
+		c, result, _, calls := waitingLock(t, ctx)
+		c.closeGrace = time.Hour
+		closed := inBackground(func() error {
+			if code == ErrCanceled {
+				cancel()
+			}
+			return c.Close()
+		})
+		expectCall(t, calls, "PUT /v1/kv/job?acquire=s&wait=0s").respond(200, "{}")
+		expectCall(t, calls, "PUT /v1/kv/job?release=s").respond(200, "{}")
+		expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
+		expect.Error(t, expect.Receive(t, result), code)
+		expect.NoError(t, expect.Receive(t, closed))
+	}
+}
+
+func TestCloseGivesUpACleanupThatGetsNoResponse(t *testing.T) {
+	c, result, _, _ := waitingLock(t, background)
+	c.closeGrace = time.Millisecond
+	expect.NoError(t, expect.Receive(t, inBackground(c.Close)))
+	expect.Error(t, expect.Receive(t, result), ErrClosed)
+}
+
+func TestCloseAwaitsAnUnlockThatIsUnderWay(t *testing.T) {
+	c, lock, calls := lockedClient(t)
+	c.closeGrace = time.Hour
+	result := inBackground(func() error { return lock.Unlock(background) })
+	release := expect.Receive(t, calls)
+	closed := inBackground(c.Close)
+	expectNothing(t, closed)
+	release.respond(200, "{}")
+	expect.NoError(t, expect.Receive(t, result))
+	expect.NoError(t, expect.Receive(t, closed))
+}
+
+func TestCloseAwaitsAReleaseInTheBackground(t *testing.T) {
+	c, lock, calls := lockedClient(t)
+	c.cleanupTimeout, c.closeGrace = 100*time.Millisecond, time.Hour
+	ended, cancel := context.WithCancel(background)
+	cancel()
+	expect.Equal(t, isDefinite(lock.Unlock(ended)), false)
+	closed := inBackground(c.Close)
+	expectNothing(t, closed)
+	for {
+		select {
+		case release := <-calls:
+			release.respond(200, "{}")
+		case err := <-closed:
+			expect.NoError(t, err)
+			return
+		}
+	}
+}
+
 func TestLockSaysThatTheLockWasNotFreeWhenItsFirstRequestIsCanceled(t *testing.T) {
 	ctx, cancel := context.WithCancel(background)
 	_, result, _, calls := waitingLock(t, ctx)

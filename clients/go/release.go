@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"clusterkit/internal/known"
 )
 
 // A releaseStep makes sure that a session does not hold a lock. It returns when that is decided, or ctx has
@@ -21,7 +23,7 @@ func (s *session) cleanupRequestTimeout() time.Duration { return 3 * s.client.cl
 func (s *session) releaseStep(key string) releaseStep {
 	return func(ctx context.Context) {
 		s.retryUntilDefinite(ctx, "the lock on "+key+" was not released", func() error {
-			return s.release(ctx, key, s.cleanupRequestTimeout())
+			return s.release(ctx, key, 0, s.cleanupRequestTimeout())
 		})
 	}
 }
@@ -49,7 +51,9 @@ func (s *session) withdrawalStep(key string, value []byte, onRefusal func(*Error
 func (s *session) end(release releaseStep) {
 	s.term.Cancel()
 	done := make(chan struct{})
+	s.client.lockWork.Begin()
 	started := s.client.calls.lifetime.Spawn(context.Background(), func(ctx context.Context) {
+		defer s.client.lockWork.Done()
 		defer close(done)
 		if release != nil { // Deleting a session that still holds the lock would start the lock delay.
 			release(ctx)
@@ -61,6 +65,7 @@ func (s *session) end(release releaseStep) {
 		})
 	})
 	if !started {
+		s.client.lockWork.Done()
 		return
 	}
 	timer := time.NewTimer(s.client.cleanupTimeout)
@@ -97,8 +102,9 @@ func isDefinite(err error) bool {
 }
 
 // release frees the session's lock on key without a lock delay, and never touches the lock of another
-// session. The timeout applies to each request, and 0 is the client's.
-func (s *session) release(ctx context.Context, key string, timeout time.Duration) error {
+// session. The index is the fencing number of a term that has lasted until now, or else 0. The timeout
+// applies to each request, and 0 is the client's.
+func (s *session) release(ctx context.Context, key string, index uint64, timeout time.Duration) error {
 	send := func(method string, query url.Values) (*response, error) {
 		return s.client.sendForKey(ctx, request{method: method, timeout: timeout, urgent: true}, key, query)
 	}
@@ -106,14 +112,20 @@ func (s *session) release(ctx context.Context, key string, timeout time.Duration
 		_, err := send(http.MethodPut, url.Values{"release": {s.id}})
 		return err
 	}
-	// A remembered fencing number would not do, because a cluster that was restored or bootstrapped again may
-	// have given it to another leader.
-	in, err := send(http.MethodGet, nil)
-	if err != nil {
-		details(err).Outcome = NotApplied // The caller has asked for a change.
-	} else if in.header.Get(lockSessionHeader) == s.id {
-		_, err = send(http.MethodDelete, FencedBy(Fence{Lock: key, LockIndex: in.number(lockIndexHeader)}).query)
+	// A cluster that was bootstrapped again may have given the number to another leader, but it refuses a
+	// request that names the former cluster. After a restore, fencing numbers jump.
+	if id, _ := s.client.calls.identity.Get(); index == 0 || id == "" || id == known.Any {
+		in, err := send(http.MethodGet, nil)
+		if err != nil {
+			details(err).Outcome = NotApplied // The caller has asked for a change.
+			_, err = wasThere(err)
+			return err
+		} else if in.header.Get(lockSessionHeader) != s.id {
+			return nil
+		}
+		index = in.number(lockIndexHeader)
 	}
+	_, err := send(http.MethodDelete, FencedBy(Fence{Lock: key, LockIndex: index}).query)
 	_, err = wasThere(err)
 	return err
 }

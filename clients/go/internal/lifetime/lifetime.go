@@ -51,7 +51,7 @@ func (l *Lifetime) Spawn(parent context.Context, job func(context.Context)) bool
 	return ok
 }
 
-// HasEnded reports whether End has been called.
+// HasEnded reports whether Cancel or End has been called.
 func (l *Lifetime) HasEnded() bool {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -60,6 +60,12 @@ func (l *Lifetime) HasEnded() bool {
 
 // End cancels all contexts, and waits until all have left.
 func (l *Lifetime) End() {
+	l.Cancel()
+	l.running.Wait()
+}
+
+// Cancel is like End, but does not wait.
+func (l *Lifetime) Cancel() {
 	l.mutex.Lock()
 	l.ended = true
 	cancels := l.cancels
@@ -68,5 +74,4 @@ func (l *Lifetime) End() {
 	for cancel := range cancels {
 		(*cancel)()
 	}
-	l.running.Wait()
 }
