@@ -23,7 +23,7 @@ from waiters.cases import Trial
 from waiters.servers import consul_program
 from waiters.tables import TABLES, Results, Table
 
-CLIENTS = (*clients.OURS, "cli", "consul", "etcd", "etcd-gateway")
+CLIENTS = (*clients.OURS, "go-copies", "cli", "consul", "etcd", "etcd-gateway")
 
 
 def require_servers(client: str, build: str) -> None:

@@ -62,6 +62,8 @@ def prepare(client: str, build: str) -> list[str]:
     match client:
         case "go" | "etcd" | "consul":
             return [build_go(build, "clusterkit" if client == "go" else client), "{address}"]
+        case "go-copies":
+            return [*prepare("go", build), "copies"]
         case "python":
             return [*python, f"{PROGRAMS}/with_threads.py", "{address}"]
         case "etcd-gateway":

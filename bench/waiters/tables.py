@@ -59,8 +59,8 @@ IDLE_PROGRAM = [Column("wake-ups per second", "idle_wake_ups"), Column("descript
                 Column("threads", "threads"), Column("client's CPU", "idle_client_cpu", MS_PER_S), *IDLE]
 
 TABLES = {
-    "service": Table(f"{cases.WATCHERS} watchers of one service", cases.large_service, ("consul", *OURS),
-                     "instances", (100, 1000), CHANGE + IDLE),
+    "service": Table(f"{cases.WATCHERS} watchers of one service", cases.large_service,
+                     ("consul", *OURS, "go-copies"), "instances", (100, 1000), CHANGE + IDLE),
     "services": Table(f"One client watches many services of {cases.SMALL_SERVICE} instances", cases.small_services,
                       ("consul", *OURS), "services", (30, 300), CHANGE + IDLE),
     "lock": Table("One lock", cases.lock, ("etcd", "etcd-gateway", *OURS), "waiters", (10, 100),

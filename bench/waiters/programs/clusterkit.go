@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"os"
 	"strconv"
 
 	"clusterkit"
@@ -15,8 +16,13 @@ func newClient() *clusterkit.Client {
 func watchService(client *clusterkit.Client, name string) {
 	watch := must(client.WatchService(ctx, name))
 	go func() {
-		for known := watch.Instances(); ; known = must(watch.Wait(ctx, known)) {
-			seen <- strconv.Itoa(len(known))
+		if os.Args[len(os.Args)-1] == "copies" {
+			for known := watch.Instances(); ; known = must(watch.Wait(ctx, known)) {
+				seen <- strconv.Itoa(len(known))
+			}
+		}
+		for known := watch.List(); ; known = must(watch.WaitList(ctx, known)) {
+			seen <- strconv.Itoa(known.Len())
 		}
 	}()
 }
