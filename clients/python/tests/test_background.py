@@ -1,6 +1,8 @@
 """The timer, the threads and the connections that background work shares."""
 
 import asyncio
+import itertools
+import logging
 import math
 import threading
 import unittest
@@ -15,7 +17,7 @@ from clusterkit.forks import PerProcess
 from clusterkit.messages import NoAnswer, Request
 from clusterkit.plans import Ask, Until
 from fake_locks import Locks
-from fake_node import Asked, Reply
+from fake_node import Asked, FakeNode, Reply
 from story import TIMEOUT, Gate, Story
 
 TTL = 3000  # Only a skip of the clock makes a report due.
@@ -138,6 +140,106 @@ class BlockingTest(BackgroundStory):
         self.skipped += TTL
         self.eventually(lambda: not self.threads())
         self.assertEqual(len(reported.call_args_list), 40)
+
+    def test_a_log_handler_that_hangs_delays_neither_a_renewal_nor_on_lost(self) -> None:
+        logged, thaw, lost = [], threading.Event(), Gate()
+
+        def hang(record: logging.LogRecord) -> None:
+            logged.append(record)
+            thaw.wait()
+
+        handler, logger = mock.Mock(level=0, handle=hang), logging.getLogger("clusterkit")
+        self.enterContext(mock.patch.multiple(logger, handlers=[handler], propagate=False))
+        services, node = self.register(""), self.node(Locks())
+        for id in range(30):
+            services.register("web", id=str(id), ttl=TTL / 2, health=lambda: not self.skipped or None)
+        self.client(node.address).lock("job", ttl=TTL, on_lost=lost.open).acquire()
+        self.addCleanup(thaw.set)
+        self.skipped += TTL / 2
+        self.eventually(lambda: len(logged) == 30 and self.has_renewed(node))
+        self.skipped += TTL
+        lost.wait()
+
+    def test_at_the_limit_of_threads_a_lock_is_renewed_and_its_loss_is_reported_meanwhile(self) -> None:
+        def respond(asked: Asked) -> Reply | None:
+            if asked.path.endswith("/renew"):
+                thaw.wait()
+            return locks(asked)
+
+        locks, thaw, lost = Locks(), threading.Event(), Gate()
+        self.enterContext(mock.patch("clusterkit.background.scheduler._IDLE_TIMEOUT", 0.001))
+        self.enterContext(mock.patch("clusterkit.background.scheduler._log"))
+        node = self.node(respond)
+        self.client(node.address).lock("job", ttl=TTL, on_lost=lost.open).acquire()
+        self.addCleanup(thaw.set)
+        scheduler = clusterkit.calls.schedulers.get()
+        self.eventually(lambda: len(scheduler._sleeping) == len(scheduler._idle) == 2)
+        with scheduler._mutex:
+            bells = [mock.Mock(wraps=worker.bell) for worker in scheduler._idle]
+            for worker, bell in zip(scheduler._idle, bells):
+                worker.bell = bell
+        self.eventually(lambda: all(bell.acquire.call_count > 1 for bell in bells))  # Both have timed out.
+        self.refuse_threads()
+        self.skipped += TTL / 2
+        self.eventually(lambda: self.has_renewed(node))
+        self.skipped += TTL
+        lost.wait()
+
+    def test_a_lack_of_threads_is_logged_neither_by_the_timer_nor_under_the_mutex(self) -> None:
+        scheduler, ran = Scheduler(), Gate()
+
+        def hang(_):
+            with scheduler.blocking():
+                self.refuse_threads()
+                scheduler.start("second", lambda _: iter(()))
+                self.eventually(lambda: scheduler._lacks_threads)
+            yield from ()
+
+        def log(*_) -> None:
+            with scheduler._mutex:
+                if threading.current_thread().name != "clusterkit-timer":
+                    ran.open()
+
+        self.enterContext(mock.patch("clusterkit.background.scheduler._log", error=log))
+        self.enterContext(mock.patch("clusterkit.background.scheduler._RESERVE", 0))
+        scheduler.start("first", hang)
+        ran.wait()
+
+    def test_no_lock_is_acquired_without_a_thread_for_its_renewals(self) -> None:
+        locks = Locks()
+        lock = self.client(self.node(locks).address).lock("job", ttl=TTL)
+        self.refuse_threads()
+        self.assertRaises(RuntimeError, lock.acquire)
+        self.assertEqual(locks.holder, "")
+
+    def test_a_renewal_goes_before_reports_that_were_due_earlier(self) -> None:
+        self.enterContext(mock.patch("clusterkit.background.scheduler._RESERVE", 0))
+        self.enterContext(mock.patch("clusterkit.background.scheduler._log"))
+        self.refuse_threads(after=1)
+        node, renewed = self.node(Locks()), []
+
+        def health() -> bool:
+            renewed.append(self.has_renewed(node))
+            return True
+
+        self.register("").register("web", ttl=TTL / 2, health=health)
+        self.client(node.address).lock("job", ttl=TTL).acquire()
+        self.eventually(lambda: len(clusterkit.calls.schedulers.get()._sleeping) == 2)
+        self.skipped += TTL / 2
+        self.eventually(lambda: len(renewed) == 2)
+        self.assertEqual(renewed, [False, True])
+
+    def has_renewed(self, node: FakeNode) -> bool:
+        return any(asked.path.endswith("/renew") for asked in list(node.asked))
+
+    def refuse_threads(self, after: int = 0) -> None:
+        def start(worker: threading.Thread) -> None:
+            if next(started) >= after:
+                raise RuntimeError("can't start new thread")
+            threading.Thread.start(worker)
+
+        started = itertools.count()
+        self.enterContext(mock.patch("clusterkit.background.scheduler._Worker.start", start))
 
 
 class AsyncioTest(BackgroundStory, unittest.IsolatedAsyncioTestCase):

@@ -94,11 +94,11 @@ class Calls:
             contenders.pop(ended, None)
             ended.set()
 
-    def spawn(self, plan: Plan[None], name: str) -> Background:
+    def spawn(self, plan: Plan[None], name: str, is_urgent: bool = False) -> Background:
         """Runs a plan on daemon threads, which do not keep the process from exiting."""
         scheduler, alarm = schedulers.get(), Flag()
         take = partial(self._take_in_background, scheduler, alarm)
-        job = scheduler.start(name, lambda wake: intercept(plan, partial(take, wake)))
+        job = scheduler.start(name, lambda wake: intercept(plan, partial(take, wake)), is_urgent)
         return Background(alarm.set, alarm.set, lambda: scheduler.process.is_current and not job.has_ended)
 
     def follow(self, followed: Followed) -> None:
@@ -145,7 +145,7 @@ class Calls:
             case Sleep():
                 raise AssertionError("only a background plan may sleep")
             case Start(plan, name):
-                return self.spawn(plan, name).wake
+                return self.spawn(plan, name, is_urgent=True).wake
             case AfterClose(plan):
                 calls = Calls(self.access)
                 try:

@@ -49,7 +49,7 @@ class Pause:
 
 @dataclass(frozen=True)
 class Start:
-    """A step that runs another plan in the background.
+    """A step that runs another plan in the background, where it goes before the reports of registrations.
 
     It results in a function that ends the current and all later Sleep steps of that plan.
     """

@@ -1,7 +1,11 @@
 """Runs the background jobs of all blocking clients of a process on one timer and a few threads.
 
 A job that sleeps has no thread. Jobs that are due run one after another on the same thread, and get more
-threads only if they would otherwise be late. So a job that hangs delays the others by at most their slack.
+threads only if they would otherwise be late. A job that hangs in blocking() delays the others by at most
+their slack. If it hangs elsewhere, for example in a log handler, the timer notices that a little later.
+
+The timer's thread runs no code of the program, and neither does a thread that holds the mutex. Logging is
+such code.
 """
 
 from __future__ import annotations
@@ -10,15 +14,21 @@ import logging
 import math
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from queue import Empty, SimpleQueue
+from typing import cast
 
 from clusterkit.background.timetable import Timetable
 from clusterkit.clock import lease_clock, next_check
 from clusterkit.forks import PerProcess, Process
 
-_IDLE_TIMEOUT = 12.0  # A thread ends after this many seconds without a job.
+_IDLE_TIMEOUT = 12.0  # A thread ends after this many seconds without a job, unless it is in the reserve.
 _LINGER = 0.5  # All threads end this many seconds after the last job.
+# This many threads are kept free for the sleeping jobs, because the process may reach its limit of threads.
+# One can report the loss of a session while the other waits for the renewal.
+_RESERVE = 2
+_PATIENCE = 0.05  # A job is overdue, and a thread outside blocking() is stuck, after this many seconds.
+_MAX_RUNNING = 8  # Overdue jobs get no more threads that make progress, because the CPU is the limit then.
 
 _log = logging.getLogger("clusterkit")
 
@@ -32,10 +42,23 @@ class Job:
     def __init__(self, name: str, body: Callable[[Callable[[], None]], Sleeps], inbox: Inbox) -> None:
         self.name, self.sleeps = name, body(lambda: inbox.put(self))
         self.latest = -math.inf  # The job should continue by this time.
-        self.is_new, self.is_woken, self.has_ended = True, False, False
+        self.is_new, self.is_woken, self.has_ended, self.is_urgent = True, False, False, False
 
 
 Inbox = SimpleQueue[Job | None]
+
+
+class _Worker(threading.Thread):
+    def __init__(self, work: Callable[[_Worker], None]) -> None:
+        super().__init__(target=work, args=(self,), name="clusterkit-idle", daemon=True)
+        self.bell = threading.Lock()  # The thread waits for it at its start, and while it is idle.
+        self.bell.acquire()
+        self.stuck_at = math.inf  # It is finite while the thread runs a job outside blocking().
+
+
+def _report_shortage(error: RuntimeError) -> Sleeps:
+    _log.error("a renewal or a report had to wait for a thread: %s", error)
+    yield from ()
 
 
 class Scheduler:
@@ -51,17 +74,22 @@ class Scheduler:
         self._starting, self._has_timer = threading.RLock(), False
         self._mutex = threading.Lock()  # It guards all below.
         self._sleeping, self._due = Timetable[Job](), Timetable[Job]()
+        self._urgent = Timetable[Job]()  # These due jobs go before the others.
         self._job_count = 0
-        self._idle: list[threading.Lock] = []  # Each idle thread waits for one of these locks.
-        self._unblocked = 0  # This many threads are neither idle nor in blocking().
+        self._workers: set[_Worker] = set()
+        self._idle: list[_Worker] = []
+        self._running: set[_Worker] = set()  # These are not idle, in blocking() or known to be stuck.
+        self._lacks_threads = False
+        self._relieved_at = -math.inf  # The overdue jobs were last looked after at this time.
         self._checks_at = math.inf  # The timer wakes at this time.
 
-    def start(self, name: str, body: Callable[[Callable[[], None]], Sleeps]) -> Job:
-        """Starts a job. It must enclose in blocking() whatever may take long."""
+    def start(self, name: str, body: Callable[[Callable[[], None]], Sleeps], is_urgent: bool = False) -> Job:
+        """Starts a job, which should wait only in blocking(). Raises RuntimeError if there is no thread."""
         job = Job(name, body, self._inbox)
+        job.is_urgent = is_urgent
         with self._starting:
             if not self._has_timer:
-                threading.Thread(target=self._keep_time, name="clusterkit-timer", daemon=True).start()
+                self._start_timer()
                 self._has_timer = True
             self._inbox.put(job)
         return job
@@ -69,16 +97,32 @@ class Scheduler:
     @contextmanager
     def blocking(self) -> Iterator[None]:
         """Lets other threads take over the jobs that would be late because of the calling one."""
+        worker = cast(_Worker, threading.current_thread())
+        worker.stuck_at = math.inf
         with self._mutex:
-            self._leave_due_jobs()
+            self._leave_due_jobs(worker)
         try:
             yield
         finally:
             if self.process.is_current:  # A callback may have forked while another thread had the mutex.
                 with self._mutex:
-                    self._unblocked += 1
+                    self._running.add(worker)
+                worker.stuck_at = lease_clock() + _PATIENCE
 
-    def _keep_time(self) -> None:
+    def _start_timer(self) -> None:
+        first = _Worker(self._work)
+        first.start()
+        timer = threading.Thread(target=self._keep_time, args=(first,), name="clusterkit-timer", daemon=True)
+        try:
+            timer.start()
+        except RuntimeError:
+            first.bell.release()  # It finds that there is no timer, and ends.
+            raise
+
+    def _keep_time(self, first: _Worker) -> None:
+        with self._mutex:
+            self._workers.add(first)
+            self._idle.append(first)
         seconds: float | None = _LINGER
         while True:
             try:
@@ -96,24 +140,48 @@ class Scheduler:
         if woken is not None:
             self._wake(woken, now)
         while job := self._sleeping.pop(now):
-            self._due.add(job, job.latest)
+            self._make_due(job, job.latest)
         latest = self._due.first
-        if self._unblocked == 0 and (len(self._due) > former or latest <= now):
+        if not self._running and (len(self._due) > former or latest <= now):
             self._add_thread()
-        first = min(self._sleeping.first, latest if latest > now else math.inf)
+        if max(latest, self._relieved_at) + _PATIENCE <= now:
+            self._relieve(now)
+        self._fill_reserve()
+        looks_at = latest if latest > now else max(latest, self._relieved_at) + _PATIENCE
+        first = min(self._sleeping.first, looks_at)
         if self._job_count == 0:
             self._checks_at = now + _LINGER
         else:
-            self._checks_at = next_check(first, now) if self._due or first < math.inf else math.inf
+            self._checks_at = next_check(first, now) if first < math.inf else math.inf
         return self._checks_at - now if self._checks_at < math.inf else None
+
+    def _relieve(self, now: float) -> None:
+        """Adds threads for overdue jobs. Two replace a stuck one, because the next jobs may get stuck too."""
+        self._relieved_at = now
+        stuck = {worker for worker in self._running if worker.stuck_at <= now}
+        self._running -= stuck
+        wanted = 2 * len(stuck) + (len(self._running) < _MAX_RUNNING)
+        for _ in range(min(wanted, len(self._due))):
+            self._add_thread()
+
+    def _fill_reserve(self) -> None:
+        free = len(self._idle) + len(self._running)
+        with suppress(RuntimeError):  # The next check tries again, and a job that has to wait is reported.
+            for _ in range(min(_RESERVE - free, self._job_count - len(self._workers))):
+                self._start_worker()
 
     def _wake(self, job: Job, now: float) -> None:
         self._job_count += job.is_new
         if job.is_new or self._sleeping.remove(job):
-            self._due.add(job, now)
+            self._make_due(job, now)
         else:
             job.is_woken = True
         job.is_new = False
+
+    def _make_due(self, job: Job, latest: float) -> None:
+        self._due.add(job, latest)
+        if job.is_urgent:
+            self._urgent.add(job, latest)
 
     def _retire(self) -> bool:
         with self._starting, self._mutex:
@@ -129,68 +197,82 @@ class Scheduler:
             self._checks_at = time
             self._inbox.put(None)
 
-    def _leave_due_jobs(self) -> None:
-        self._unblocked -= 1
-        if self._unblocked == 0 and self._due:
-            if self._due.first <= lease_clock():
-                self._add_thread()
-            else:
-                self._check_by(self._due.first)
+    def _leave_due_jobs(self, worker: _Worker) -> None:
+        self._running.discard(worker)
+        if not self._running and self._due.first <= lease_clock():
+            self._add_thread()
 
     def _add_thread(self) -> None:
         if self._idle:
-            self._idle.pop().release()  # The others stay idle, so that they end.
-        else:
-            try:
-                threading.Thread(target=self._work, name="clusterkit-idle", daemon=True).start()
-            except RuntimeError as error:
-                _log.error("a renewal or a report has to wait for a thread: %s", error)
-                if self._checks_at == math.inf:
-                    self._check_by(lease_clock())
-                return
-        self._unblocked += 1
+            self._ring(self._idle.pop())  # The others stay idle, so that they end.
+            return
+        try:
+            self._start_worker()
+        except RuntimeError as error:  # The timer tries again while a job is due.
+            if not self._lacks_threads:
+                report = _report_shortage(error)
+                self._inbox.put(Job("clusterkit-log", lambda _: report, self._inbox))
+            self._lacks_threads = True
 
-    def _work(self) -> None:
-        bell = threading.Lock()
-        bell.acquire()
-        while job := self._next_job(bell):
-            threading.current_thread().name = job.name
+    def _start_worker(self) -> None:
+        worker = _Worker(self._work)
+        worker.start()
+        self._lacks_threads = False
+        self._workers.add(worker)
+        self._ring(worker)
+
+    def _ring(self, worker: _Worker) -> None:
+        self._running.add(worker)
+        worker.bell.release()
+
+    def _work(self, worker: _Worker) -> None:
+        worker.bell.acquire()
+        while job := self._next_job(worker):
+            worker.name, worker.stuck_at = job.name, lease_clock() + _PATIENCE
             try:
                 sleep = next(job.sleeps, None)
             except BaseException:  # threading.excepthook reports it.
                 if self.process.is_current:
                     with self._mutex:
                         self._end(job)
-                        self._leave_due_jobs()
+                        self._workers.remove(worker)
+                        self._leave_due_jobs(worker)
                 raise
             if not self.process.is_current:  # A callback has forked, and the other jobs are the parent's.
                 return
+            worker.stuck_at = math.inf
             with self._mutex:
                 if sleep is None:
                     self._end(job)
                 else:
                     self._put_to_sleep(job, *sleep)
 
-    def _next_job(self, bell: threading.Lock) -> Job | None:
+    def _next_job(self, worker: _Worker) -> Job | None:
         while True:
             with self._mutex:
-                if job := self._due.pop():
+                if job := self._urgent.pop() or self._due.pop():
+                    self._due.remove(job)
+                    self._running.add(worker)
                     return job
-                self._unblocked -= 1
+                self._running.discard(worker)
                 if not self._has_timer:
+                    self._workers.discard(worker)
                     return None
-                self._idle.append(bell)
-            threading.current_thread().name = "clusterkit-idle"
-            if not bell.acquire(timeout=_IDLE_TIMEOUT):
+                self._idle.append(worker)
+            worker.name = "clusterkit-idle"
+            while not worker.bell.acquire(timeout=_IDLE_TIMEOUT):
                 with self._mutex:
-                    if not bell.acquire(blocking=False):
-                        self._idle.remove(bell)
+                    if len(self._idle) > _RESERVE and worker in self._idle:
+                        self._idle.remove(worker)
+                        self._workers.remove(worker)
                         return None
 
     def _put_to_sleep(self, job: Job, until: float, slack: float) -> None:
         if job.is_woken:
             job.is_woken = False
-            self._due.add(job, lease_clock())
+            now = lease_clock()
+            self._make_due(job, now)
+            self._check_by(now + _PATIENCE)
         else:
             job.latest = until + slack
             self._sleeping.add(job, until)
