@@ -72,7 +72,7 @@ class Scheduler:
         self.process = Process()
         self._inbox: Inbox = SimpleQueue()  # It has new and woken jobs. None only wakes the timer.
         self._starting, self._has_timer = threading.RLock(), False
-        self._mutex = threading.Lock()  # It guards all below.
+        self._mutex = threading.Lock()  # It guards all below, but blocking() changes _running without it.
         self._sleeping, self._due = Timetable[Job](), Timetable[Job]()
         self._urgent = Timetable[Job]()  # These due jobs go before the others.
         self._job_count = 0
@@ -96,18 +96,23 @@ class Scheduler:
 
     @contextmanager
     def blocking(self) -> Iterator[None]:
-        """Lets other threads take over the jobs that would be late because of the calling one."""
+        """Lets other threads take over the jobs that would be late because of the calling one.
+
+        It never waits for the mutex, because under CPU load that can take longer than a renewal may.
+        """
         worker = cast(_Worker, threading.current_thread())
         worker.stuck_at = math.inf
-        with self._mutex:
-            self._leave_due_jobs(worker)
+        self._running.discard(worker)
+        if self._mutex.acquire(blocking=False):  # Otherwise the timer finds the late jobs.
+            try:
+                self._leave_due_jobs(worker)
+            finally:
+                self._mutex.release()
         try:
             yield
         finally:
-            if self.process.is_current:  # A callback may have forked while another thread had the mutex.
-                with self._mutex:
-                    self._running.add(worker)
-                worker.stuck_at = lease_clock() + _PATIENCE
+            worker.stuck_at = lease_clock() + _PATIENCE
+            self._running.add(worker)
 
     def _start_timer(self) -> None:
         first = _Worker(self._work)
@@ -158,7 +163,7 @@ class Scheduler:
     def _relieve(self, now: float) -> None:
         """Adds threads for overdue jobs. Two replace a stuck one, because the next jobs may get stuck too."""
         self._relieved_at = now
-        stuck = {worker for worker in self._running if worker.stuck_at <= now}
+        stuck = {worker for worker in self._running.copy() if worker.stuck_at <= now}
         self._running -= stuck
         wanted = 2 * len(stuck) + (len(self._running) < _MAX_RUNNING)
         for _ in range(min(wanted, len(self._due))):
