@@ -141,7 +141,7 @@ int main(int argc, char** argv) {
                    : arguments.onlyGrowth       ? simulateGrowth
                    : arguments.onlyMigrations   ? simulateMigration
                    : arguments.onlyMoves        ? simulateMoves
-                                                : simulate;
+                                                : decltype(&simulateGray){simulate};
   for (std::uint64_t seed = arguments.first; seed < arguments.first + arguments.count; ++seed) {
     if (arguments.onlyGray && !hasGrayRun(seed)) continue;
     ++seeds;
