@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"clusterkit/internal/expect"
+	"clusterkit/internal/progress"
 )
 
 func setInBackground(ctx context.Context, c *testClient) <-chan error {
@@ -324,4 +325,20 @@ func TestGivesUpItsRolesAfterASuspendUntilTheMapIsConfirmed(t *testing.T) {
 	expect.Equal(t, <-staleReports, false)
 	expect.Equal(t, ck.IsPrimary(partition), false)
 	expect.Equal(t, ck.IsReplica(partition), true)
+}
+
+func TestAStoppingProgramAwaitsTheResponseToItsLastReport(t *testing.T) {
+	node, calls := scriptedNode(t)
+	route := reportRoute{newTestClient(t, time.Hour, node).Client, "/v1/programs/p"}
+	ctx, cancel := context.WithCancel(background)
+	result := inBackground(func() error {
+		if _, failure := route.Put(ctx, &progress.Report{}); failure != nil {
+			return ErrCanceled
+		}
+		return nil
+	})
+	report := expectCall(t, calls, "PUT /v1/programs/p")
+	cancel()
+	report.respond(200, "{}")
+	expect.Equal(t, expect.Receive(t, result), nil)
 }

@@ -310,6 +310,7 @@ func (r reportRoute) Now() time.Duration { return r.client.clock() }
 func (r reportRoute) Put(ctx context.Context, report *progress.Report) (progress.Response, *progress.Failure) {
 	var response progress.Response
 	put := request{method: http.MethodPut, target: r.target, json: report, into: &response}
+	put.grace = reportTimeout // The sign-off could overtake an abandoned report, which would revive the program.
 	switch _, failure := r.client.home.ask(ctx, 0, put, shorter(reportTimeout, r.client.home.timeout)); {
 	case failure == nil:
 		return response, nil
