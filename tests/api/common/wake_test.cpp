@@ -138,13 +138,16 @@ TEST_F(WakeApi, VisitsEverybodyAfterAChangeOfTokensOrRolesAndDuringAStall) {
 
 TEST_F(WakeApi, VisitsEverybodyAfterTheFirstChangeSinceATokenHasExpired) {
   followEverything();
-  const auto expiry = std::chrono::system_clock::now() + std::chrono::milliseconds(500);
-  const auto lifetime = std::chrono::floor<Duration>(expiry - cluster_.state()->lastStamp);
-  ASSERT_TRUE(
-      cluster_.apply(CreateToken{"app", secretHash(std::string(43, 's')), everyRule(), lifetime}).applied());
-  fallAsleep();
-  if (std::chrono::system_clock::now() + std::chrono::milliseconds(1) >= expiry)
-    GTEST_SKIP() << "the token has expired before the waiters fell asleep";
+  // On a busy machine, a token may expire before the waiters fall asleep. The next one then lasts longer.
+  for (std::chrono::milliseconds time{500};; time *= 2) {
+    const auto expiry = std::chrono::system_clock::now() + time;
+    const auto lifetime = std::chrono::floor<Duration>(expiry - cluster_.state()->lastStamp);
+    const std::string name = "app" + std::to_string(time.count());
+    ASSERT_TRUE(
+        cluster_.apply(CreateToken{name, secretHash(std::string(43, 's')), everyRule(), lifetime}).applied());
+    fallAsleep();
+    if (std::chrono::system_clock::now() + std::chrono::milliseconds(1) < expiry) break;
+  }
   EXPECT_TRUE(clusterkit::test::eventually([this] {
     return visitsAfter(SetValue{"other", "", {}}) == rig_.waiting();
   }));
