@@ -2001,7 +2001,7 @@ paths:
         - $ref: '#/components/parameters/KnownIndex'
       responses:
         '200':
-          description: The instance is removed, or it stays because it belongs to other runs than the request's.
+          description: The instance is removed, or the request has a run, and the instance stays for its other runs or its maintenance.
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -2104,6 +2104,7 @@ paths:
       tags: [services]
       operationId: endMaintenance
       summary: End the maintenance of an instance
+      description: An instance whose last run has ended during the maintenance, and which has not registered again, is removed.
       responses: *lifecycle
   /v1/services/{name}/{id}/starting:
     parameters: *instanceOnNode
@@ -3577,7 +3578,7 @@ components:
         status: {$ref: '#/components/schemas/CheckStatus', description: 'Until the first result; `critical` if not given'}
         interval: {$ref: '#/components/schemas/Duration', description: 'Not for `ttl`; 10s if not given'}
         timeout: {$ref: '#/components/schemas/Duration', description: 'Not for `ttl`; 10s if not given'}
-        deregister_after: {$ref: '#/components/schemas/Duration', description: Removes a service that is critical for this long}
+        deregister_after: {$ref: '#/components/schemas/Duration', description: Removes a service that is critical for this long outside maintenance}
         method: {type: string, description: 'For `http`; GET if not given'}
         headers: {type: object, additionalProperties: {type: string}, description: Never shown}
         body: {type: string, description: Never shown}
