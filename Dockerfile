@@ -27,7 +27,7 @@ ARG WITH_ETCD
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends ca-certificates \
       libjemalloc2 libldns3 liblua5.4-0 libnghttp2-14 libpococrypto80 libpocojson80 libpoconet80 libpocoutil80 libpocoxml80 \
-      liblzma5 libprometheus-cpp-core1.0 libre2-9 libsqlite3-0 libssl3 libzmq5 tini ${WITH_ETCD:+libgrpc++1.51} \
+      liblzma5 libnl-route-3-200 libprometheus-cpp-core1.0 libre2-9 libsqlite3-0 libssl3 libzmq5 tini ${WITH_ETCD:+libgrpc++1.51} \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
  && install --directory --owner=10001 --group=10001 /data
 COPY --from=build /src/clusterkit/build/release/bin /usr/local/bin

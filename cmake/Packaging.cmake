@@ -50,7 +50,7 @@ list(TRANSFORM CPACK_DEBIAN_CLUSTERKIT_PACKAGE_CONTROL_EXTRA PREPEND ${PROJECT_S
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libclusterkit-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libboost-dev, libldns-dev, libnghttp2-dev, libpoco-dev, libre2-dev, libssl-dev, prometheus-cpp-dev")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libboost-dev, libldns-dev, libnghttp2-dev, libnl-route-3-dev, libpoco-dev, libre2-dev, libssl-dev, prometheus-cpp-dev")
 # The plugins, for programs with a node inside, and the daemon, for tests of plugins.
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "clusterkit (= ${PROJECT_VERSION})")
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "config/config_text.hpp"
 
@@ -19,23 +20,20 @@ ConfigFormat formatOfFile(const fs::path& path, const std::string& bytes) {
   return xml ? ConfigFormat::Xml : ConfigFormat::Ini;
 }
 
-std::vector<ConfigSection> parseConfigFile(const fs::path& path, const std::string& bytes,
-                                           Variables& variables) {
+std::vector<ConfigSection> parseConfigFile(const fs::path& path, const std::string& bytes) {
   const std::string file = oneLine(path.string());
   const ConfigFormat format = formatOfFile(path, bytes);
   const std::string text = configText(bytes, format, file);
   auto sections = format == ConfigFormat::Ini ? parseIni(text, file) : parseXml(text, file);
   const std::string directory = fs::absolute(path).lexically_normal().parent_path().string();
-  for (auto& section : sections) {
+  for (auto& section : sections)
     for (auto& [key, value] : section.values) value.directory = directory;
-    variables.expandFromFile(section);
-  }
   return sections;
 }
 
 bool hasOnlyComments(std::string bytes) {
   std::ranges::replace(bytes, '\r', '\n');
-  return std::ranges::all_of(splitTrimmed(bytes, '\n'), [](const std::string& line) {
+  return std::ranges::all_of(splitWithoutBlanks(bytes, '\n'), [](const std::string& line) {
     return line.empty() || line.front() == '#' || line.front() == ';';
   });
 }
@@ -65,21 +63,20 @@ void mergeSection(std::vector<ConfigSection>& sections, const ConfigSection& lat
   for (const auto& [key, value] : later.values) earlier->set(key, value);
 }
 
-std::vector<ConfigSection> readConfigFile(const fs::path& path, Variables& variables) {
-  return parseConfigFile(path, readConfigBytes(path, oneLine(path.string())), variables);
+std::vector<ConfigSection> readConfigFile(const fs::path& path) {
+  return parseConfigFile(path, readConfigBytes(path, oneLine(path.string())));
 }
 
-ConfigFiles readConfigFiles(const std::vector<fs::path>& paths, Variables& variables) {
+ConfigFiles readConfigFiles(const std::vector<fs::path>& paths) {
   ConfigFiles files;
   for (const fs::path& path : paths) {
     for (const fs::path& file : configFilesAt(path)) {
-      if (paths.size() == 1 && file == path) return {readConfigFile(file, variables)};
+      if (paths.size() == 1 && file == path) return {readConfigFile(file)};
       const std::string bytes = readConfigBytes(file, oneLine(file.string()));
       if (bytes.find_first_not_of(" \t\r\n") == std::string::npos) files.empty.insert(file.string());
       // A file that is named must have content, because it may hold the settings for security.
       if (file != path && hasOnlyComments(bytes)) continue;
-      for (const ConfigSection& section : parseConfigFile(file, bytes, variables))
-        files.sections.push_back(section);
+      for (const ConfigSection& section : parseConfigFile(file, bytes)) files.sections.push_back(section);
       files.withSections.insert(file.string());
     }
   }

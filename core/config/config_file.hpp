@@ -9,8 +9,8 @@
 //   deeper elements, no DTD, no entities but the five of XML itself and character references.
 //
 // In both a section or key may be there once, keys are lower-case, the text is UTF-8 without control
-// characters (converted from other encodings: `config_text.hpp`). `variables.hpp` describes the variables in
-// values.
+// characters (converted from other encodings: `config_text.hpp`). The variables in values are left to
+// `variables.hpp`.
 #pragma once
 
 #include <filesystem>
@@ -19,13 +19,12 @@
 #include <string_view>
 #include <vector>
 
-#include "config/variables.hpp"
 #include "options/section.hpp"
 
 namespace clusterkit {
 
 // Throws ConfigError. Sections come in the order of the file.
-std::vector<ConfigSection> readConfigFile(const std::filesystem::path& path, Variables& variables);
+std::vector<ConfigSection> readConfigFile(const std::filesystem::path& path);
 
 // The two formats, of text in memory; `file` is the name for messages. Without substitution.
 std::vector<ConfigSection> parseIni(std::string_view text, const std::string& file);
@@ -39,7 +38,7 @@ struct ConfigFiles {
 // Reads files and directories in order, and lists the sections of each file separately.
 // A directory stands for its *.ini, *.xml and *.conf files, sorted by name, except hidden ones.
 // Only a single named file must not be empty. Throws ConfigError.
-ConfigFiles readConfigFiles(const std::vector<std::filesystem::path>& paths, Variables& variables);
+ConfigFiles readConfigFiles(const std::vector<std::filesystem::path>& paths);
 
 // Adds a section to those of earlier files, and overrides their keys.
 void mergeSection(std::vector<ConfigSection>& sections, const ConfigSection& later);

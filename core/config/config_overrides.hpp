@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "config/config_file.hpp"
+#include "config/variables.hpp"
 #include "options/section.hpp"
 
 namespace clusterkit {

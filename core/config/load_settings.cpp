@@ -17,10 +17,11 @@ struct Gathered : ConfigFiles {
   std::vector<KeyOverride> assignments = {};
 };
 
-Gathered gather(const ConfigSources& sources, Variables& variables) {
-  Gathered out{{}, {sources.workingFolder, sources.workingFolder, "no configuration file"}, {}};
+Gathered gather(const ConfigSources& sources) {
+  Gathered out{readConfigFiles(sources.files),
+               {sources.workingFolder, sources.workingFolder, "no configuration file"},
+               {}};
   if (!sources.files.empty()) {
-    static_cast<ConfigFiles&>(out) = readConfigFiles(sources.files, variables);
     const std::filesystem::path first = (sources.workingFolder / sources.files.front()).lexically_normal();
     out.folders.base = std::filesystem::is_directory(first) ? first : first.parent_path();
     out.folders.origin = oneLine(sources.files.front().string());
@@ -48,9 +49,10 @@ Gathered expanded(Gathered given, const Variables& variables, Scope scope) {
 }
 
 // Titles are converted before the merge, so that precedence does not depend on their spelling.
-Gathered mergedWithPluginIds(const ConfigSources& sources, Scope scope) {
-  Variables variables(sources.environment, sources.machine);
-  const Gathered written = gather(sources, variables);
+Gathered mergedWithPluginIds(const ConfigSources& sources, Gathered written, AddressChoice& addresses,
+                             Scope scope) {
+  Variables variables(sources.environment, sources.machine, addresses);
+  for (ConfigSection& section : written.sections) variables.expandFromFile(section);
   PluginIds ids([&] {
     const Gathered plugins = expanded(merged(written, sources.environment), variables, Scope::Plugins);
     return findPlugins(sources.pluginPath, readPluginSettings(plugins.sections, written.folders));
@@ -66,7 +68,9 @@ Gathered mergedWithPluginIds(const ConfigSources& sources, Scope scope) {
 }  // namespace
 
 LoadedSettings loadSettings(const ConfigSources& sources) {
-  Gathered given = mergedWithPluginIds(sources, Scope::All);
+  const Gathered written = gather(sources);
+  AddressChoice addresses(sources.machine);
+  Gathered given = mergedWithPluginIds(sources, written, addresses, Scope::All);
   if (given.sections.empty() && !sources.files.empty())
     throw ConfigError(given.folders.origin +
                       ": no section was found; a directory needs files named *.ini, *.xml or *.conf");
@@ -74,14 +78,21 @@ LoadedSettings loadSettings(const ConfigSources& sources) {
     throw ConfigError(
         "no configuration: use --config FILE, --set node.id=NAME, or environment variables such as "
         "CLUSTERKIT_NODE_ID; see --help");
+  if (addresses.wasUsed()) {
+    const auto [node, cluster] = readNodeAndCluster(given.sections, given.folders);
+    addresses.consider(node.dataDir, cluster.seeds);
+    given = mergedWithPluginIds(sources, written, addresses, Scope::All);
+  }
   Settings settings = readSettings(given.sections, given.folders);
+  settings.keptAddresses = addresses.toKeep();
   settings.filesWithSections = std::move(given.withSections);
   settings.emptyFiles = std::move(given.empty);
   return {std::move(settings), std::move(given.ignoredVariables)};
 }
 
 PluginSettings loadPluginSettings(const ConfigSources& sources) {
-  const Gathered given = mergedWithPluginIds(sources, Scope::Plugins);
+  AddressChoice addresses(sources.machine);
+  const Gathered given = mergedWithPluginIds(sources, gather(sources), addresses, Scope::Plugins);
   return readPluginSettings(given.sections, given.folders);
 }
 

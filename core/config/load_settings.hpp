@@ -8,6 +8,7 @@
 
 #include "config/config_file.hpp"
 #include "config/settings.hpp"
+#include "config/variables.hpp"
 
 namespace clusterkit {
 

@@ -136,6 +136,11 @@ class SettingsReader {
     return plugins();
   }
 
+  std::pair<NodeSettings, ClusterSettings> readNodeAndCluster() const {
+    checkSections();
+    return {readNode(options("node"), folders_), readCluster(options("cluster"))};
+  }
+
  private:
   PluginSettings plugins() const {
     SettingsFolders folders = folders_;
@@ -185,6 +190,11 @@ Settings readSettings(const std::vector<ConfigSection>& sections, const Settings
 PluginSettings readPluginSettings(const std::vector<ConfigSection>& sections,
                                   const SettingsFolders& folders) {
   return SettingsReader(sections, folders).readPluginsOnly();
+}
+
+std::pair<NodeSettings, ClusterSettings> readNodeAndCluster(const std::vector<ConfigSection>& sections,
+                                                            const SettingsFolders& folders) {
+  return SettingsReader(sections, folders).readNodeAndCluster();
 }
 
 CheckedOptions coreOptions(const Settings& settings, const ConfigSection& section) {

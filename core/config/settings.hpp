@@ -7,6 +7,7 @@
 
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "config/sections/cluster_section.hpp"
@@ -45,11 +46,15 @@ struct Settings {
   std::set<std::string> given;  // keys of the core that the configuration names: "cluster.name"
   // These are the files of the configuration's directories that have sections, and those that are blank.
   std::set<std::string> filesWithSections, emptyFiles;
+  // The next start prefers these addresses for ${system.address.…}.
+  std::set<std::string> keptAddresses;
 };
 
 // Throws ConfigError for the first thing that is wrong.
 Settings readSettings(const std::vector<ConfigSection>& sections, const SettingsFolders& folders);
 PluginSettings readPluginSettings(const std::vector<ConfigSection>& sections, const SettingsFolders& folders);
+std::pair<NodeSettings, ClusterSettings> readNodeAndCluster(const std::vector<ConfigSection>& sections,
+                                                            const SettingsFolders& folders);
 
 // The keys of the core in one of the settings' sections.
 CheckedOptions coreOptions(const Settings& settings, const ConfigSection& section);

@@ -52,6 +52,7 @@ void appendAddress(std::string& out, const std::string& address, std::string_vie
 struct Expansion {
   const Environment& environment;
   const Machine& machine;
+  AddressChoice& addresses;
   std::string where;  // Errors start with this text.
   bool inFile = true;
   bool requiresPoco = false;  // An unset variable in Poco's form is an error too.
@@ -134,7 +135,7 @@ struct Expansion {
   }
 
   std::optional<std::string> addressOf(const std::string& selector) const try {
-    return selectAddress(machine.interfaces(), selector, where);
+    return addresses.select(selector, where);
   } catch (const ConfigError&) {
     if (!lenient && addressFailure == nullptr) throw;
     if (!lenient && !*addressFailure) *addressFailure = std::current_exception();
@@ -194,7 +195,7 @@ Environment processEnvironment() {
 void Variables::expandFromFile(ConfigSection& section) {
   for (auto& [key, value] : section.values) {
     std::exception_ptr failure;
-    Expansion expansion{environment_, machine_, placeOf(section, key, value)};
+    Expansion expansion{environment_, machine_, addresses_, placeOf(section, key, value)};
     expansion.addressFailure = &failure;
     expand(key, value, expansion, value.directory);
     if (failure) failures_[{value.origin, key, value.text}] = failure;
@@ -206,7 +207,8 @@ void Variables::finish(ConfigSection& section, const fs::path& base) const {
     if (const auto failure = failures_.find({value.origin, key, value.text}); failure != failures_.end())
       std::rethrow_exception(failure->second);
     if (value.directory.empty())
-      expand(key, value, {environment_, machine_, placeOf(section, key, value), /*inFile=*/false}, base);
+      expand(key, value, {environment_, machine_, addresses_, placeOf(section, key, value), /*inFile=*/false},
+             base);
   }
 }
 

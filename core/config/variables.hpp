@@ -4,7 +4,7 @@
 // | ${system.env.NAME}, ${env:NAME}             | an environment variable                     |
 // | ${system.env.NAME:-TEXT}, ${env:NAME:-TEXT} | the same, or TEXT if it is unset or empty   |
 // | ${system.nodeName}                          | the host name                               |
-// | ${system.address.SELECTOR}                  | an address of this machine: see machine.hpp |
+// | ${system.address.SELECTOR}                  | an address: see address_choice.hpp          |
 //
 // TEXT and SELECTOR may contain variables, but a variable's value is never expanded again. With a second $ in
 // front, a variable stays and loses that $. An IPv6 address gets brackets before a port and in a URL.
@@ -16,6 +16,7 @@
 #include <string>
 #include <tuple>
 
+#include "config/address_choice.hpp"
 #include "config/machine.hpp"
 #include "options/section.hpp"
 
@@ -29,8 +30,8 @@ Environment processEnvironment();
 // The arguments of the constructor must outlive it.
 class Variables {
  public:
-  Variables(const Environment& environment, const Machine& machine)
-      : environment_(environment), machine_(machine) {}
+  Variables(const Environment& environment, const Machine& machine, AddressChoice& addresses)
+      : environment_(environment), machine_(machine), addresses_(addresses) {}
 
   // Expands the values that come from a file. Throws ConfigError for a missing environment variable. A value
   // whose address cannot be selected stays as it is, because another source may override it.
@@ -43,6 +44,7 @@ class Variables {
  private:
   const Environment& environment_;
   const Machine& machine_;
+  AddressChoice& addresses_;
   // The map's key consists of a value's origin, key and text.
   std::map<std::tuple<std::string, std::string, std::string>, std::exception_ptr> failures_;
 };

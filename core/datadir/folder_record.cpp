@@ -59,6 +59,7 @@ std::string encodeRecord(const FolderRecord& record) {
   if (record.changesTransport) json.flag("changes_transport", true);
   if (record.changesConsensus) json.flag("changes_consensus", true);
   if (record.migrated) json.flag("migrated", true);
+  if (!record.addresses.empty()) addTexts(json, "addresses", {std::from_range, record.addresses});
   return json.endObject().take() + "\n";
 }
 
@@ -89,6 +90,7 @@ FolderRecord decodeRecord(const JsonBody& json) {
   record.changesTransport = json.flag("changes_transport").value_or(false);
   record.changesConsensus = json.flag("changes_consensus").value_or(false);
   record.migrated = json.flag("migrated").value_or(false);
+  record.addresses.insert_range(json.texts("addresses"));
   record.leftovers = json.texts("leftovers");
   checkNames(record);
   return record;

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,8 @@ struct FolderRecord {
   bool changesConsensus = false;
   // The node has applied a state that needs no migration, so no start has to look for older nodes.
   bool migrated = false;
+  // The node prefers these for ${system.address.…}, as long as the machine has them.
+  std::set<std::string> addresses = {};
 
   friend bool operator==(const FolderRecord&, const FolderRecord&) = default;
 };

@@ -43,6 +43,7 @@ void DirectoryKeeper::confirm(bool holdsLog) {
   record_.store = settings_.plugins.store;
   record_.failedStore.clear();
   record_.storeFailure.clear();
+  record_.addresses = settings_.keptAddresses;
   transportUnproven_ =
       holdsLog && !record_.transport.empty() && record_.transport != plugins_.transport().component.id;
   notePlugins();

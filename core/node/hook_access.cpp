@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
-#include <stdexcept>
 #include <vector>
 
-#include "net/interfaces.hpp"
+#include "config/addresses/interfaces.hpp"
+#include "config/addresses/subnet.hpp"
 #include "node/settings_view.hpp"
 #include "tls/own_certificate.hpp"
 
@@ -18,12 +18,12 @@ using HostTest = std::function<bool(const std::string&)>;
 // Returns the machine's addresses that are not link-local. A sandbox may hide the interfaces.
 std::vector<std::string> machineAddresses(bool withIpv6) try {
   std::vector<std::string> all;
-  for (const net::Interface& device : net::listInterfaces())
-    for (const std::string& address : device.addresses)
-      if (device.up && !net::isLinkLocal(address) && (withIpv6 || !net::isIpv6Address(address)))
-        all.push_back(address);
+  for (const Interface& device : listInterfaces())
+    for (const AssignedAddress& address : device.addresses)
+      if (device.up && !isLinkLocal(address.text) && (withIpv6 || !isIpv6Address(address.text)))
+        all.push_back(address.text);
   return all;
-} catch (const std::runtime_error&) {
+} catch (const ConfigError&) {
   return {};
 }
 

@@ -11,6 +11,8 @@
 #include <functional>
 #include <map>
 
+#include "config/variables.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -37,8 +39,11 @@ std::string xmlError(const std::string& text) {
 
 std::vector<ConfigSection> readFile(const std::filesystem::path& path, const Environment& environment) {
   const Machine machine;
-  Variables variables(environment, machine);
-  return readConfigFile(path, variables);
+  AddressChoice addresses(machine);
+  Variables variables(environment, machine, addresses);
+  std::vector<ConfigSection> sections = readConfigFile(path);
+  for (ConfigSection& section : sections) variables.expandFromFile(section);
+  return sections;
 }
 
 class ConfigFile : public testing::Test {

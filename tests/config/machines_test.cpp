@@ -68,10 +68,10 @@ class Machines : public testing::Test {
   test::TempDir directory_;
   Environment environment_;
   std::vector<std::string> flags_;
-  std::vector<net::Interface> interfaces_{
-      {"lo", {"127.0.0.1", "::1"}},         {"eth0", {"10.0.0.7", "fe80::7", "fd00::7"}},
-      {"eth0.100", {"fe80::8", "fd01::8"}}, {"eth1", {"192.168.1.7", "192.168.2.7"}},
-      {"eth2", {"169.254.3.4", "fe80::9"}}, {"br0", {"10.0.0.99"}, false}};
+  std::vector<Interface> interfaces_{
+      {"lo", {{"127.0.0.1"}, {"::1"}}},         {"eth0", {{"10.0.0.7"}, {"fe80::7"}, {"fd00::7"}}},
+      {"eth0.100", {{"fe80::8"}, {"fd01::8"}}}, {"eth1", {{"192.168.1.7"}, {"192.168.2.7"}}},
+      {"eth2", {{"169.254.3.4"}, {"fe80::9"}}}, {"br0", {{"10.0.0.99"}}, false}};
 };
 
 TEST_F(Machines, SelectsAnAddressByInterfaceOrSubnet) {
@@ -86,26 +86,18 @@ TEST_F(Machines, SelectsAnAddressByInterfaceOrSubnet) {
                                                  {"FD01:0::/16", "fd01::8"},
                                                  {"fd00::7/128", "fd00::7"},
                                                  {"::1/128", "::1"},
+                                                 {"0.0.0.0/0", "10.0.0.7"},
                                                  {"169.254.0.0/16", "169.254.3.4"}};
   for (const auto& [selector, address] : cases)
     EXPECT_EQ(expanded("${system.address." + selector + "}"), address) << selector;
 }
 
-TEST_F(Machines, SelectsATransientAddressOnlyIfNoOtherMatches) {
-  interfaces_ = {{"eth0", {"10.0.0.99", "10.0.0.7"}, true, {"10.0.0.99"}}};
-  EXPECT_EQ(expanded("${system.address.eth0} ${system.address.10.0.0.0/24} ${system.address.10.0.0.96/28}"),
-            "10.0.0.7 10.0.0.7 10.0.0.99");
-}
-
-TEST_F(Machines, ListsTheInterfacesUnlessExactlyOneAddressMatches) {
+TEST_F(Machines, ListsTheInterfacesIfNoAddressMatches) {
   const auto listed = HasSubstr("eth0 (10.0.0.7, fd00::7), eth0.100 (fd01::8)");
   for (const std::string missing : {"eth9", "eth2", "br0", "172.16.0.0/12", "fe80::/10"})
     EXPECT_THAT(
         refusal(zoned("${system.address." + missing + "}")),
         AllOf(testing::StartsWith("6 "), HasSubstr("c.ini:5: [node] zone"), HasSubstr(missing), listed));
-  for (const std::string several : {"eth1", "192.168.0.0/16", "fd00::/8", "0.0.0.0/0", "::/0"})
-    EXPECT_THAT(refusal(zoned("${system.address." + several + "}")), AllOf(testing::StartsWith("2 "), listed))
-        << several;
   for (const std::string malformed : {"", "10.0.0.7", "10.0.0.0/33", "10.0/16", "10.0.0.0/", "[fd00::]/64",
                                       "eth0:80", " eth0", "fd00::/129"})
     EXPECT_THAT(refusal(zoned("${system.address." + malformed + "}")),
@@ -195,7 +187,7 @@ TEST_F(Machines, NamesTheKnownVariablesAfterAMisspelledOne) {
 }
 
 TEST_F(Machines, ListsLoopbackAmongTheInterfacesOfTheSystem) {
-  EXPECT_EQ(selectAddress(systemInterfaces(), "127.0.0.1/32", ""), "127.0.0.1");
+  EXPECT_EQ(matchingAddresses(listInterfaces(), "127.0.0.1/32", "").front().text, "127.0.0.1");
   EXPECT_FALSE(systemHostName().empty());
 }
 

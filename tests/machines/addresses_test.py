@@ -1,4 +1,5 @@
-"""A node serves every entry of its `listen` lists, and warns of addresses that other machines cannot use."""
+"""A node finds its machine's own address, serves every entry of its `listen` lists, and warns of addresses that other
+machines cannot use."""
 import unittest
 
 from network import Machine, NetworkTest
@@ -23,6 +24,49 @@ class Addresses(NetworkTest):
         machine.start(DAEMON, "node", **variables)
         self.succeeds(machine, "clusterkit wait")
         return machine
+
+    def selected(self, machine: Machine, selector: str) -> str:
+        printed = machine.run(f"clusterkitd --set node.id=a --set http.listen=:1 --print-config "
+                              f"--set 'node.zone=${{system.address.{selector}}}'")
+        return printed.split("node.zone = ")[1].split()[0]
+
+    def test_a_new_node_selects_the_machines_own_address(self) -> None:
+        machine = self.machine("server-1", "10.0.0.1")
+        machine.run("ip link add vrrp.1 link eth0 type macvlan && ip link set vrrp.1 up")
+        own, lease = "10.0.0.1/24 dev eth0", "valid_lft 900 preferred_lft 900"
+        cases = [[own, f"10.0.0.99/{prefix} dev {device}"]
+                 for prefix in (16, 24, 25, 32) for device in ("eth0", "vrrp.1", "lo")]
+        cases += [[early, own] for early in ("10.0.0.99/32 dev eth0", "10.0.0.99/32 dev vrrp.1", "10.0.0.99/24 dev lo")]
+        cases += [["10.0.0.1/32 dev eth0"], ["10.0.0.1/32 dev eth0", "10.0.0.99/32 dev eth0"],
+                  ["10.0.0.99/32 dev eth0", f"10.0.0.1/32 dev eth0 {lease}"],
+                  [f"{own} label eth0lan"], [f"{own} label eth0:1"], ["10.0.0.1 peer 10.0.0.2 dev eth0"]]
+        own = "fd00::1/64 dev eth0 nodad"
+        cases += [[own, f"fd00::99/{prefix} dev eth0 nodad"] for prefix in (64, 128)]
+        cases += [["fd00::99/64 dev eth0 nodad preferred_lft 0", own], [f"{own} mngtmpaddr {lease}"],
+                  [f"fd00::1/128 dev eth0 nodad {lease}", "fd00::99/64 dev eth0 nodad"]]
+        machine.run("echo 2 > /proc/sys/net/ipv6/conf/eth0/use_tempaddr")
+        for added in cases:
+            machine.run("for device in eth0 vrrp.1 lo; do ip address flush dev $device scope global; done"
+                        + "".join(f" && ip address add {one}" for one in added))
+            subnet, expected = ("fd00::/64", "fd00::1") if "::" in added[0] else ("10.0.0.0/24", "10.0.0.1")
+            self.assertEqual(self.selected(machine, subnet), expected, added)
+
+    def test_skips_an_address_that_another_machine_has(self) -> None:
+        self.machine("other", "fd00::99")
+        machine = self.machine("server-1", "10.0.0.1")
+        machine.run("ip address add fd00::99/64 dev eth0")
+        self.eventually("the duplicate is found", lambda: "dadfailed" in machine.run("ip address"))
+        machine.add_address("fd00::1")
+        self.assertEqual(self.selected(machine, "fd00::/64"), "fd00::1")
+
+    def test_a_member_keeps_its_address_beside_an_older_virtual_ip(self) -> None:
+        server = self.started(FILE)
+        server.run("ip -4 address flush dev eth0")
+        for address in "10.0.0.99", "10.0.0.1":
+            server.add_address(address)
+        self.assertEqual(self.selected(server, "eth0"), "10.0.0.99")
+        self.assertEqual(server.json("clusterkit --json reload")["restart"], [])
+        self.assertIn("http.advertise = 10.0.0.1:8080 ", server.run(f"{DAEMON} --print-config"))
 
     def test_serves_all_entries_of_the_three_lists(self) -> None:
         entries = "listen = 127.0.0.1:{0}, [${{system.address.fd00::/64}}]:{0}, 10.0.0.1:{0}\n"

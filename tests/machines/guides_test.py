@@ -225,11 +225,8 @@ class Guides(NetworkTest):
         share_secret([machine])
         show = f"clusterkitd --config {CONFIG} --print-config"
         machine.run(f"ip address add {self.address(99)} dev eth0")
-        if ":" in self.address(1):
-            machine.run(f"ip address add {self.address(98)}/64 dev eth0 preferred_lft 0")
+        machine.add_address(self.address(98))
         self.assertIn(f"http.advertise = {self.endpoint(1, 8080)} ", machine.run(show))
-        machine.add_address(self.address(2))
-        self.assertEqual(machine.attempt(show).returncode, 2)
         machine.run("ip address flush dev eth0")
         self.assertEqual(machine.attempt(show).returncode, 6)
 

@@ -2,7 +2,7 @@
 
 newest_prefix=$PWD/build/conda-forge/newest
 newest_tools=(gxx binutils lld cmake ninja pkg-config python)
-newest_libraries=(poco libboost-devel openssl libsqlite zeromq cppzmq prometheus-cpp re2 lua liblzma-devel libnghttp2 zlib jemalloc
+newest_libraries=(poco libboost-devel openssl libsqlite zeromq cppzmq prometheus-cpp re2 lua liblzma-devel libnghttp2 libnl zlib jemalloc
   rocksdb libgrpc gtest gmock)
 
 installed_versions() { # PREFIX; prints NAME VERSION BUILD

@@ -12,8 +12,9 @@ ARCHITECTURE = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
 # The first part of an included path, and the library's name in ARCHITECTURE.md.
 LIBRARIES = {
     "Poco": "Poco", "absl": "Abseil", "boost": "Boost", "grpc": "gRPC", "grpcpp": "gRPC", "iconv": "iconv",
-    "jemalloc": "jemalloc", "ldns": "ldns", "lua": "Lua", "lzma": "liblzma", "nghttp2": "nghttp2", "openssl": "OpenSSL",
-    "prometheus": "prometheus-cpp", "re2": "RE2", "rocksdb": "RocksDB", "sqlite3": "SQLite", "zmq": "ZeroMQ",
+    "jemalloc": "jemalloc", "ldns": "ldns", "lua": "Lua", "lzma": "liblzma", "netlink": "libnl",
+    "nghttp2": "nghttp2", "openssl": "OpenSSL", "prometheus": "prometheus-cpp", "re2": "RE2",
+    "rocksdb": "RocksDB", "sqlite3": "SQLite", "zmq": "ZeroMQ",
 }
 OWN_OR_SYSTEM = set("""clusterkit arpa dirent dlfcn elf errno fcntl grp ifaddrs linux locale malloc net netdb netinet
     poll pthread pwd resolv signal spawn stddef stdint stdio stdlib sys termios time unistd wchar""".split())

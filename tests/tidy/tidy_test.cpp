@@ -42,6 +42,7 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^openssl/)"), {"core/base/", "cli/local/", "core/tls/"}},
       {std::regex(R"(^nghttp2/)"), {"core/services/checks/"}},
       {std::regex(R"(^ldns/)"), {"core/dns/"}},
+      {std::regex(R"(^netlink/)"), {"core/config/addresses/"}},
       {std::regex(R"(^re2/)"), {"core/pattern/"}},
       {std::regex(R"(^boost/beast)"), {"core/http/"}},
       {std::regex(R"(^boost/dll)"), {"core/host/loader/"}},
