@@ -219,9 +219,21 @@ func (s signal) raise() {
 	}
 }
 
-// guarded turns the panic of a user's function into an error. A panic with an error of the program's own is how a hook
-// fails on purpose, so it gets no stack trace.
-func guarded(function func() error) (err error) {
+// guarded runs a user's function, and turns its panic or runtime.Goexit into an error. Nothing can stop
+// runtime.Goexit, which t.Fatal calls, so the function gets a goroutine that may end.
+func guarded(function func() error) error {
+	result := make(chan error, 1)
+	go func() {
+		err := errors.New("it has called runtime.Goexit instead of returning")
+		defer func() { result <- err }()
+		err = recovered(function)
+	}()
+	return <-result
+}
+
+// recovered turns a panic into an error. A panic with an error of the program's own is how a hook fails on
+// purpose, so it gets no stack trace.
+func recovered(function func() error) (err error) {
 	hasReturned := false // recover returns nil for panic(nil), too.
 	defer func() {
 		reason := recover()

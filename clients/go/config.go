@@ -59,7 +59,7 @@ type Config struct {
 	// nodes are cut off, and when the cluster has no quorum.
 	MaxAge time.Duration
 	// OnStale is called with true when the map exceeds MaxAge, and with false when it is current again. The
-	// calls come from one goroutine, which begins with the first map.
+	// calls never overlap, and begin with the first map.
 	OnStale func(stale bool)
 }
 

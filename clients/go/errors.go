@@ -52,7 +52,8 @@ const (
 	ErrUnexpectedResponse Code = "unexpected_answer"
 	// ErrCanceled means that the context has ended. The error also matches that of the context.
 	ErrCanceled Code = "canceled"
-	// ErrClosed means that the client was closed before or during the call.
+	// ErrClosed means that the client was closed before or during the call, or that a registration or worker
+	// has ended.
 	ErrClosed Code = "closed"
 	// ErrStaleMap means that the local node may no longer be the primary that the partition map names, or that the
 	// map is older than Config.MaxAge.

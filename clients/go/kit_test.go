@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -163,15 +164,17 @@ func TestAHookGetsTheOwnPartitionsAgainWhenEventsAreLostOrTheClusterWasRestored(
 	expect.Equal(t, expect.Receive(t, seen), "gap a<- true")
 }
 
-func TestHooksGoOnAfterAPanic(t *testing.T) {
+func TestHooksContinueAfterOneHasPanickedOrEndedItsGoroutine(t *testing.T) {
 	f := &fakeCluster{id: "c100010001", primary: "a"}
 	ck, logged := startedKit(t, f)
 	joined := make(chan string, 1)
 	ck.OnNodeJoin(func(*NodeJoinEvent) { panic("boom") })
+	ck.OnNodeJoin(func(*NodeJoinEvent) { runtime.Goexit() })
 	ck.OnNodeJoin(func(event *NodeJoinEvent) { joined <- event.Node.ID })
 	f.change(func() { f.add("node_join", `,"node":{"id":"b"}`) })
 	expect.Equal(t, expect.Receive(t, joined), "b")
 	expectText(t, expect.Receive(t, logged), "a hook for node_join has failed: panic: boom")
+	expectText(t, expect.Receive(t, logged), "a hook for node_join has failed", "runtime.Goexit")
 }
 
 func TestStartFailsBesideAnotherNode(t *testing.T) {

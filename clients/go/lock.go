@@ -105,7 +105,7 @@ func (l *Lock) Unlock(ctx context.Context) error {
 		l.session.client.lockWork.Begin()
 		defer l.session.client.lockWork.Done()
 		l.unlockErr = l.Err()
-		l.session.stop(errors.New("it was released"))
+		l.session.giveUp()
 		pending := l.session.releaseStep(l.key)
 		if l.unlockErr == nil {
 			if l.unlockErr = l.release(ctx); isDefinite(l.unlockErr) {
@@ -228,6 +228,7 @@ func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
 	}
 	lock := &Lock{key: t.key, index: in.number(lockIndexHeader), session: t.session}
 	t.session.lock.Store(lock.index)
+	t.session.protect("the lock on " + t.key)
 	t.session = nil
 	return lock, nil
 }

@@ -14,7 +14,6 @@ import (
 const (
 	defaultRegistrationTTL = 15 * time.Second
 	maxReportPause         = 500 * time.Millisecond // This pause follows a failure.
-	maxNoteBytes           = 2048                   // A note is sent in the URL, whose length proxies limit.
 )
 
 // RegistrationOptions are the settings of [Client.NewRegistration]. The zero value is valid.
@@ -141,7 +140,8 @@ func (c *Client) prepareRegistration(service Service, options RegistrationOption
 }
 
 // Problem returns why the last report or registration has failed, or nil if it has succeeded. The failure is
-// also written to Config.ErrorLog, once for each cause in a row.
+// also written to Config.ErrorLog, once for each cause in a row. After the registration or its client was
+// closed, Problem returns [ErrClosed].
 func (r *Registration) Problem() error { return loadError(&r.problem) }
 
 // Close stops the reports, and then deregisters the instance, unless another process keeps it registered with
@@ -171,6 +171,7 @@ func (r *Registration) run(clientCtx, open context.Context, due time.Duration) {
 func (r *Registration) finish(err error) {
 	r.stop()
 	r.closeErr = err
+	r.problem.Store(newError(ErrClosed, NoChange, "the registration of %s is closed", r.instance.id))
 	r.client.removeRegistration(r)
 	close(r.done)
 }
@@ -221,7 +222,7 @@ func (r *Registration) register(ctx context.Context, status Status, put request)
 // have replaced it at the first address.
 func (r *Registration) report(ctx context.Context, now health) error {
 	post := request{method: http.MethodPost, target: reportRoutes[now.status], isRepeatable: true}
-	in, err := r.send(ctx, post, url.Values{"check": {r.checkID}, "note": {now.note}})
+	in, err := r.send(ctx, post, url.Values{"check": {r.checkID}, "note": {cutNote(now.note)}})
 	isOrphan := !r.instance.clusterWide && errors.Is(err, Code("unavailable"))
 	r.isLost = isOrphan || errors.Is(err, ErrNotFound) || err == nil && in.header.Get(clusterHeader) != r.cluster
 	return err
@@ -310,7 +311,7 @@ func (r *Registration) askHealth(ctx context.Context) <-chan health {
 // valid returns a result that a node accepts.
 func (h health) valid() health {
 	if reportRoutes[h.status] == "" {
-		h = health{Critical, fmt.Sprintf("Health returned %q: expected passing, warning or critical", h.status)}
+		return health{Critical, fmt.Sprintf("Health returned %q: expected passing, warning or critical", h.status)}
 	}
-	return health{h.status, cutText(h.note, maxNoteBytes)}
+	return h
 }

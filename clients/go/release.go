@@ -49,7 +49,7 @@ func (s *session) withdrawalStep(key string, value []byte, onRefusal func(*Error
 // end stops the renewals, runs release unless that is nil, and then deletes the session. It waits for that
 // only briefly. The attempts continue until the cluster has decided or the client is closed.
 func (s *session) end(release releaseStep) {
-	s.term.Cancel()
+	s.giveUp()
 	done := make(chan struct{})
 	s.client.lockWork.Begin()
 	started := s.client.calls.lifetime.Spawn(context.Background(), func(ctx context.Context) {

@@ -150,9 +150,8 @@ func (r *renewals) start(granted lease.Grant) {
 	r.grants[granted.Partition] = grant
 	r.mutex.Unlock()
 	r.calls.lifetime.Spawn(context.Background(), func(context.Context) {
-		defer func() { r.ended <- granted.Partition }() // also after runtime.Goexit
-		defer grant.work.Cancel()
 		r.serve(grant)
+		r.ended <- granted.Partition
 	})
 }
 

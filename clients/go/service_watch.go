@@ -26,6 +26,8 @@ type ServiceWatch struct {
 	cancel  context.CancelFunc
 	done    chan struct{} // It is closed after problem has been set to the reason.
 	problem atomic.Pointer[Error]
+	// The watch has ended without Close, and the program has not read its list since.
+	mustLogEnd atomic.Bool
 
 	// Only the polling goroutine uses these two.
 	position stamp
@@ -41,6 +43,9 @@ type ServiceWatch struct {
 // WatchService reads the passing instances of a service that have all of these tags, and follows them at any
 // of the client's addresses until ctx ends or the watch is closed. An unknown service has an empty list.
 // WatchService fails like [Client.Find] if it cannot read the first list.
+//
+// Do not pass a context that only limits the program's start. If the program reads the list after ctx has
+// ended or the client was closed, the watch says so once in Config.ErrorLog.
 func (c *Client) WatchService(ctx context.Context, name string, tags ...string) (*ServiceWatch, error) {
 	if name == "" {
 		return nil, newError(ErrInvalid, NoChange, "a service needs a name")
@@ -62,6 +67,7 @@ func (c *Client) WatchService(ctx context.Context, name string, tags ...string) 
 		defer w.cancel()
 		w.follow(running)
 		w.problem.Store(c.calls.interrupted(ctx, &failures{request: request{method: http.MethodGet}}))
+		w.mustLogEnd.Store(true)
 	})
 	if !started {
 		w.cancel()
@@ -73,8 +79,7 @@ func (c *Client) WatchService(ctx context.Context, name string, tags ...string) 
 // Instances returns a deep copy of the list, ordered by node and then by ID. It sends no request, and returns
 // the last list after the watch has ended.
 func (w *ServiceWatch) Instances() []Instance {
-	instances, _ := w.current()
-	return instances.match(nil).copyList()
+	return w.List().instances.match(nil).copyList()
 }
 
 // Wait returns the list as soon as it differs from known, which is usually the previous result of Wait or
@@ -101,6 +106,10 @@ func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, 
 // List returns the list without copying it, so a program can call it for each of its own requests. It sends
 // no request, and returns the last list after the watch has ended.
 func (w *ServiceWatch) List() ServiceList {
+	if w.mustLogEnd.Load() && w.mustLogEnd.Swap(false) {
+		const format = "clusterkit: the watch of %s has ended, so its list is no longer updated: %s"
+		w.client.log.Printf(format, w.name, w.problem.Load().Message)
+	}
 	instances, _ := w.current()
 	return ServiceList{instances}
 }
@@ -143,13 +152,15 @@ func (w *ServiceWatch) Age() time.Duration {
 }
 
 // Problem returns why the last request has not brought a current list, or nil if it has. The watch retries
-// every error. After the watch has ended, Problem returns [ErrCanceled] or [ErrClosed].
+// every error, and writes a permanent one, such as [ErrForbidden], to Config.ErrorLog. After the watch has
+// ended, Problem returns [ErrCanceled] or [ErrClosed].
 func (w *ServiceWatch) Problem() error { return loadError(&w.problem) }
 
 // Close ends the watch and waits for its goroutine. Ending its context also frees it.
 func (w *ServiceWatch) Close() {
 	w.cancel()
 	<-w.done
+	w.mustLogEnd.Store(false)
 }
 
 func (w *ServiceWatch) current() (instanceList, <-chan struct{}) {
@@ -171,6 +182,7 @@ func (w *ServiceWatch) request(wait time.Duration, update *serviceUpdate) reques
 }
 
 func (w *ServiceWatch) follow(ctx context.Context) {
+	problems := problemLogger{log: w.client.log, what: "the list of " + w.name + " is not up to date"}
 	for turn := w.client.calls.rotation(); ; {
 		wait := mapWait
 		if w.Problem() != nil { // A poll that waits would hide the end of the outage.
@@ -189,6 +201,7 @@ func (w *ServiceWatch) follow(ctx context.Context) {
 		w.problem.Store(failure)
 		switch {
 		case failure != nil && !failure.passing:
+			problems.note(failure)
 			turn.failed(ctx, pauseAfterFail)
 		case failure != nil:
 			turn.failed(ctx, failure.retryAfter)
@@ -196,6 +209,7 @@ func (w *ServiceWatch) follow(ctx context.Context) {
 		case w.cursor == cursor && now-sentAt < minPollDuration: // The node does not wait, because it is stopping.
 			turn.failed(ctx, 0)
 		default:
+			problems.note(nil)
 			turn.failures = 0
 		}
 	}

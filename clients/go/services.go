@@ -140,16 +140,17 @@ func (c *Client) Deregister(ctx context.Context, name, id string) (bool, error) 
 
 var reportRoutes = map[Status]string{Passing: "/pass", Warning: "/warn", Critical: "/fail"}
 
-// Report sets the status of an instance's TTL check, with a note for operators, and restarts the TTL. An
-// empty id means the same as for [Client.Deregister]. Report fails with [ErrNotFound] if the instance is not
-// registered, and with [ErrInvalid] for an unknown status, or unless the instance has exactly one TTL check.
+// Report sets the status of an instance's TTL check, and restarts the TTL. The note is for operators, and is
+// cut to 2 KiB. An empty id means the same as for [Client.Deregister]. Report fails with [ErrNotFound] if the
+// instance is not registered, and with [ErrInvalid] for an unknown status, or unless the instance has exactly
+// one TTL check.
 func (c *Client) Report(ctx context.Context, name, id string, status Status, note string) error {
 	route, ok := reportRoutes[status]
 	if !ok {
 		return newError(ErrInvalid, NotApplied, "status %q: expected passing, warning or critical", status)
 	}
 	r := request{method: http.MethodPost, target: route, isRepeatable: true}
-	_, err := c.sendForInstance(ctx, c.knownInstance(name, id), r, url.Values{"note": {note}})
+	_, err := c.sendForInstance(ctx, c.knownInstance(name, id), r, url.Values{"note": {cutNote(note)}})
 	return err
 }
 
@@ -207,6 +208,10 @@ func (s Service) heartbeatID() string {
 	}
 	return "heartbeat:" + instance.id + "@" + cutText(s.Address, maxAddressBytes) + ":" + strconv.Itoa(s.Port)
 }
+
+// cutNote returns what a report sends in its URL. Escaped, that takes up to 6 KiB, which leaves space for the
+// longest names and IDs in the request line of 8 KiB that nginx accepts by default.
+func cutNote(note string) string { return cutText(note, 2048) }
 
 // cutText returns valid UTF-8 of at most maxBytes.
 func cutText(text string, maxBytes int) string {

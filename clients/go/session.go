@@ -33,6 +33,8 @@ type session struct {
 	renewed lease.Time    // when the last successful renewal was sent
 	lock    atomic.Uint64 // the fencing number, once it holds the lock
 	reason  atomic.Pointer[error]
+
+	protects atomic.Pointer[string] // It names what the program relies on, until the program gives that up.
 }
 
 func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessionKind) (*session, error) {
@@ -71,7 +73,7 @@ func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessi
 
 func (s *session) endsAt() time.Duration { return s.renewed.Load() + s.ttl*2/3 }
 
-// watch ends the term for the goroutines that wait for its end.
+// watch ends the term for the goroutines that wait for its end, and logs a loss.
 func (s *session) watch(ctx context.Context) {
 	for s.term.Err() == nil {
 		timer := s.client.timers.At(s.endsAt())
@@ -83,6 +85,23 @@ func (s *session) watch(ctx context.Context) {
 		}
 		timer.Stop()
 	}
+	if what := s.protects.Load(); what != nil && !s.client.calls.lifetime.HasEnded() {
+		cause := "it was not renewed in time"
+		if reason := s.reason.Load(); reason != nil {
+			cause = details(*reason).Message
+		}
+		s.client.log.Printf("clusterkit: %s is lost: %s", *what, cause)
+	}
+}
+
+func (s *session) protect(what string) { s.protects.Store(&what) }
+
+// giveUp ends the term at the program's wish. Only an earlier loss is still logged.
+func (s *session) giveUp() {
+	if s.term.Err() == nil {
+		s.protects.Store(nil)
+	}
+	s.stop(errors.New("it was released"))
 }
 
 func (s *session) keep(ctx context.Context) {
@@ -161,6 +180,7 @@ func (c *Client) NewEphemeralSession(ctx context.Context, options SessionOptions
 	if err != nil {
 		return nil, err
 	}
+	created.protect("the session " + created.id + " with its ephemeral keys")
 	return &EphemeralSession{session: created}, nil
 }
 

@@ -16,7 +16,7 @@ const (
 	maxPendingErrors = 256
 )
 
-// A Callback is called for one grant, on that grant's own goroutine, so it delays neither the renewals nor
+// A Callback is called for one grant, on a goroutine of its own, so it delays neither the renewals nor
 // other grants. Its error or panic is passed to WorkerOptions.OnError.
 type Callback func(ctx context.Context, grant *Grant) error
 
@@ -135,6 +135,7 @@ func (c *Client) adopt(w *Worker) bool {
 	c.calls.lifetime.Spawn(context.Background(), func(context.Context) { w.deliverErrors() })
 	c.calls.lifetime.Spawn(context.Background(), func(context.Context) {
 		w.leaveErr = newRenewals(w).run()
+		w.problem.Store(newError(ErrClosed, NoChange, "the worker has left its group"))
 		close(w.pendingErrors)
 		c.mutex.Lock()
 		delete(c.workers, w)
@@ -194,7 +195,8 @@ func (w *Worker) Grant(partition string) *Grant {
 	return nil
 }
 
-// Problem returns why the worker's last request has failed, or nil if it has succeeded.
+// Problem returns why the worker's last request has failed, or nil if it has succeeded. After the worker has
+// left, it returns [ErrClosed].
 func (w *Worker) Problem() error { return loadError(&w.problem) }
 
 // Done returns a channel that is closed when the worker has left its group.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"testing"
 	"time"
 
@@ -183,6 +184,13 @@ func TestAWorkerReportsAGainedThatFailsAndBeginsAgain(t *testing.T) {
 	expectText(t, expect.Receive(t, s.errors).Error(), "Gained(a): panic: worse")
 }
 
+func TestAWorkerReportsAGainedThatEndsItsGoroutineAndCallsLost(t *testing.T) {
+	s := newWorkerTest(t, WorkerOptions{Gained: func(context.Context, *Grant) error { runtime.Goexit(); return nil }})
+	grantTo(s.next(), 1, grantA)
+	expectText(t, expect.Receive(t, s.errors).Error(), "Gained(a)", "runtime.Goexit")
+	expect.Receive(t, s.lost)
+}
+
 func TestAWorkerRenewsWhileLostHoldsUpTheLeaveThatCloseHasBegun(t *testing.T) {
 	s := newWorkerTest(t, WorkerOptions{})
 	_, waiting := s.join()
@@ -201,6 +209,7 @@ func TestAWorkerRenewsWhileLostHoldsUpTheLeaveThatCloseHasBegun(t *testing.T) {
 	expectText(t, expect.Receive(t, s.leaves), "/v1/groups/g/workers/w?run=")
 	expect.NoError(t, expect.Receive(t, closed))
 	expect.NoError(t, s.worker.Leave(background))
+	expect.Error(t, s.worker.Problem(), ErrClosed)
 }
 
 func TestARouterNeverGoesBackToAnOlderMapAndAsksNoNodeForAnOwner(t *testing.T) {

@@ -2,7 +2,6 @@ package progress
 
 import (
 	"context"
-	"errors"
 	"sync"
 )
 
@@ -29,15 +28,13 @@ type Result struct {
 
 // A Program is what Calls needs from the client.
 type Program interface {
-	// Invoke runs the callback, and turns a panic into an error.
+	// Invoke runs the callback, and turns a panic or runtime.Goexit into an error.
 	Invoke(ctx context.Context, call Call) error
 	// Spawn runs the job on a goroutine, and returns false if the client is closed.
 	Spawn(parent context.Context, job func(context.Context)) bool
 	MapIndex() uint64
 	LogFailure(call Call, err error)
 }
-
-var errNoReturn = errors.New("the callback has ended its goroutine without returning")
 
 type startedCall struct {
 	cancel context.CancelFunc
@@ -89,11 +86,7 @@ func (c *calls) apply(sent *CallsReport, wanted []Call) {
 func (c *calls) start(call Call) {
 	ctx, cancel := context.WithCancel(context.Background())
 	c.started[call.ID] = &startedCall{cancel: cancel}
-	c.program.Spawn(ctx, func(ctx context.Context) {
-		err := errNoReturn
-		defer func() { c.end(ctx, call, err) }()
-		err = c.program.Invoke(ctx, call)
-	})
+	c.program.Spawn(ctx, func(ctx context.Context) { c.end(ctx, call, c.program.Invoke(ctx, call)) })
 }
 
 // end forgets a canceled call, because that may have returned nil without finishing its work.
