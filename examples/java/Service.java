@@ -1,5 +1,6 @@
 // An HTTP service that registers with ClusterKit, follows its other instances, and routes requests by key.
 // Usage: java Service.java HOST PORT
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -7,21 +8,24 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.*;
-import java.net.http.*;
+import java.nio.channels.SocketChannel;
 import java.security.MessageDigest;
+import java.security.Security;
+import java.security.cert.X509Certificate;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import javax.net.ssl.*;
 
 public class Service {
   static final String SERVICE = "greeter";
   static final String FORWARDED = "X-Greeter-Forwarded";
-  static final String TOKEN = env("CLUSTERKIT_TOKEN", "");
+  static final String TOKEN = env("CLUSTERKIT_TOKEN", "").trim();
   // The first address is the node next to this program. The instance is registered there.
   static final List<String> NODES = Arrays.stream(env("CLUSTERKIT_ADDRESS", "127.0.0.1:8080").split(","))
       .map(address -> (address.contains("://") ? "" : "http://") + address.trim()).toList();
-  static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
   record Response(int status, String text, String cluster, long index) {}
 
@@ -42,10 +46,13 @@ public class Service {
     id = host + ":" + port;
     instanceUrl = NODES.get(0) + "/v1/services/" + SERVICE + "/" + encode(id);
     System.setProperty("sun.net.httpserver.nodelay", "true"); // Otherwise each response takes 40 ms.
+    // By default, the JVM would use a name's former address for 30 seconds, which is longer than the TTL.
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     try {
       var server = HttpServer.create(new InetSocketAddress(host, Integer.parseInt(port)), 0);
       server.createContext("/", Service::handle);
-      server.setExecutor(Executors.newCachedThreadPool());
+      server.setExecutor(THREADS);
       server.start();
       Runtime.getRuntime().addShutdownHook(new Thread(() -> {
         deregister();
@@ -56,10 +63,9 @@ public class Service {
       warn("cannot start " + id + " with the node " + NODES.get(0), error);
       System.exit(1);
     }
-    var followers = Executors.newCachedThreadPool();
-    followers.submit(() -> follow("/v1/services/" + SERVICE + "?passing=true&",
+    THREADS.submit(() -> follow("/v1/services/" + SERVICE + "?passing=true&",
         body -> instances = body.get("instances").items()));
-    followers.submit(() -> follow("/v1/map?", body -> {
+    THREADS.submit(() -> follow("/v1/map?", body -> {
       // Unless the response is the full map, it has only the partitions that have changed.
       var next = new HashMap<String, Json>(body.get("full").text().equals("true") ? Map.of() : partitions);
       next.putAll(body.get("cluster").get("partition_map").get("partitions").fields());
@@ -89,7 +95,7 @@ public class Service {
     try {
       var response = call("POST", ownUrl("/pass"), "", 404, 503);
       if (response.status() != 200 || !response.cluster().equals(registeredCluster)) register();
-    } catch (Exception error) {
+    } catch (Throwable error) {
       warn("cannot report to " + NODES.get(0), error);
     }
   }
@@ -114,12 +120,12 @@ public class Service {
     long index = 0;
     for (int node = 0; ; ) {
       try {
-        var request = toNode(NODES.get(node) + path + "wait=5s" + since);
+        var headers = nodeHeaders();
         // With these headers, a node refuses if it belongs to another cluster, or a restore left it behind.
         if (!cluster.isEmpty()) {
-          request.headers("X-ClusterKit-Cluster", cluster, "X-ClusterKit-Seen-Index", "" + index);
+          headers.putAll(Map.of("X-ClusterKit-Cluster", cluster, "X-ClusterKit-Seen-Index", "" + index));
         }
-        var response = send(request, 8);
+        var response = Http.send("GET", NODES.get(node) + path + "wait=5s" + since, headers, "", 8);
         if (response.status() != 200) throw new IOException(response.status() + " " + response.text());
         if (response.cluster().equals(cluster) && response.index() < index) {
           throw new IOException("the node lags behind");
@@ -129,7 +135,7 @@ public class Service {
         since = "&since=" + body.get("cursor").text();
         cluster = response.cluster();
         index = response.index();
-      } catch (Exception error) {
+      } catch (Throwable error) { // An Error, such as OutOfMemoryError, would end the loop silently.
         warn("cannot follow " + NODES.get(node) + path.split("\\?")[0], error);
         node = (node + 1) % NODES.size();
         Thread.sleep(500);
@@ -155,16 +161,13 @@ public class Service {
   static Response route(String key, boolean isForwarded) {
     // Two instances may briefly disagree about the owners, so a request is forwarded at most once.
     if (isForwarded) return greet(key);
-    for (String node : owners(key)) {
-      var owner = instances.stream().filter(one -> one.get("node").text().equals(node))
-          .findFirst().orElse(null);
-      if (owner == null) continue;
-      if (node.equals(ownNode) && owner.get("id").text().equals(id)) return greet(key);
+    for (Json owner : owners(key)) {
+      if (owner.get("node").text().equals(ownNode) && owner.get("id").text().equals(id)) return greet(key);
       String address = owner.get("address").text();
       address = (address.contains(":") ? "[" + address + "]" : address) + ":" + owner.get("port").text();
       try {
-        var url = URI.create("http://" + address + "/?key=" + encode(key));
-        return send(HttpRequest.newBuilder(url).header(FORWARDED, "true"), 2);
+        String url = "http://" + address + "/?key=" + encode(key);
+        return Http.send("GET", url, Map.of(FORWARDED, "true"), "", 2);
       } catch (Exception error) {
         warn("cannot forward to " + address, error);
       }
@@ -177,13 +180,15 @@ public class Service {
     return new Response(200, "Hello " + key + ", from " + id + "\n", "", 0);
   }
 
-  static List<String> owners(String key) {
+  // Returns the instances on the key's primary node, followed by those on its replicas.
+  static List<Json> owners(String key) {
     var map = partitions;
     if (map.isEmpty()) return List.of();
     var partition = map.get("partition-" + new BigInteger(1, md5(key), 0, 4).longValue() % map.size());
     var nodes = new ArrayList<>(List.of(partition.get("primary_node").text()));
     for (Json replica : partition.get("replica_nodes").items()) nodes.add(replica.text());
-    return nodes;
+    return nodes.stream()
+        .flatMap(node -> instances.stream().filter(one -> one.get("node").text().equals(node))).toList();
   }
 
   static byte[] md5(String key) {
@@ -196,27 +201,15 @@ public class Service {
 
   // Sends a request to a node. It throws unless the status is 200 or is listed in `allow`.
   static Response call(String method, String url, String body, Integer... allow) throws Exception {
-    var response = send(toNode(url).method(method, HttpRequest.BodyPublishers.ofString(body)), 3);
+    var response = Http.send(method, url, nodeHeaders(), body, 3);
     if (response.status() == 200 || List.of(allow).contains(response.status())) return response;
     throw new IOException(response.status() + " " + response.text());
   }
 
-  static HttpRequest.Builder toNode(String url) {
-    var request = HttpRequest.newBuilder(URI.create(url)).header("Content-Type", "application/json");
-    return TOKEN.isEmpty() ? request : request.header("Authorization", "Bearer " + TOKEN);
-  }
-
-  // HttpRequest's own timeout would not cover the response's body.
-  static Response send(HttpRequest.Builder request, int timeoutSeconds) throws Exception {
-    var pending = HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
-    try {
-      var response = pending.get(timeoutSeconds, TimeUnit.SECONDS);
-      return new Response(response.statusCode(), response.body(),
-          response.headers().firstValue("X-ClusterKit-Cluster").orElse(""),
-          response.headers().firstValueAsLong("X-ClusterKit-Index").orElse(0));
-    } finally {
-      pending.cancel(true);
-    }
+  static Map<String, String> nodeHeaders() {
+    var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
+    if (!TOKEN.isEmpty()) headers.put("Authorization", "Bearer " + TOKEN);
+    return headers;
   }
 
   static String encode(String text) {
@@ -228,8 +221,107 @@ public class Service {
     return value == null || value.isEmpty() ? fallback : value;
   }
 
-  static void warn(String what, Exception error) {
+  static void warn(String what, Throwable error) {
     System.err.println(what + ": " + (error instanceof ExecutionException ? error.getCause() : error));
+  }
+
+  // An HTTP client with one connection per request. The JDK's HttpClient refuses names such as shop_web_1,
+  // and tries only the first address of a name. Replace this class with your project's HTTP library.
+  static class Http {
+    static final Set<InetSocketAddress> UNREACHABLE = ConcurrentHashMap.newKeySet();
+
+    // The timeout covers everything from the name lookup to the end of the response.
+    static Response send(String method, String link, Map<String, String> headers, String body, int seconds)
+        throws Exception {
+      URL url = URI.create(link).toURL();
+      String host = url.getHost().replaceAll("^\\[|]$", "");
+      if (host.isEmpty()) throw new MalformedURLException("no host in " + link);
+      int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+      var request = new StringBuilder(method + " " + url.getFile() + " HTTP/1.1\r\n");
+      headers.forEach((name, value) -> request.append(name + ": " + value + "\r\n"));
+      request.append("Host: " + url.getAuthority() + "\r\nConnection: close\r\n");
+      request.append("Content-Length: " + body.getBytes(UTF_8).length + "\r\n\r\n" + body);
+      Callable<Response> exchange = () -> {
+        try (var plain = connect(host, port);
+            var socket = url.getProtocol().equals("https") ? startTls(plain, host) : plain) {
+          socket.getOutputStream().write(request.toString().getBytes(UTF_8));
+          return parse(new String(socket.getInputStream().readAllBytes(), ISO_8859_1));
+        }
+      };
+      return THREADS.invokeAny(List.of(exchange), seconds, TimeUnit.SECONDS);
+    }
+
+    // Tries each address of the host. Those that have failed before come last.
+    static Socket connect(String host, int port) throws IOException {
+      var addresses = Arrays.stream(InetAddress.getAllByName(host)).map(ip -> new InetSocketAddress(ip, port))
+          .sorted(Comparator.comparing(UNREACHABLE::contains)).iterator();
+      while (true) {
+        var address = addresses.next();
+        var socket = SocketChannel.open().socket(); // Unlike a plain Socket, it closes when `send` times out.
+        try {
+          socket.connect(address, addresses.hasNext() ? 500 : 0);
+          UNREACHABLE.remove(address);
+          return socket;
+        } catch (IOException error) {
+          socket.close();
+          UNREACHABLE.add(address);
+          if (!addresses.hasNext()) throw error;
+        }
+      }
+    }
+
+    // The JDK verifies the certificate and its name, but cannot match a name that has an underscore.
+    static Socket startTls(Socket plain, String host) throws Exception {
+      var factory = SSLContext.getDefault().getSocketFactory();
+      var socket = (SSLSocket) factory.createSocket(plain, host, plain.getPort(), true);
+      if (!host.contains("_")) {
+        var parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        // The JDK sends a name to the server by itself only if the name has a dot.
+        if (!host.matches(".*[.:].*")) parameters.setServerNames(List.of(new SNIHostName(host)));
+        socket.setSSLParameters(parameters);
+        return socket;
+      }
+      socket.startHandshake();
+      var certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+      var names = certificate.getSubjectAlternativeNames();
+      for (String name : List.of(host, host.replaceFirst("^[^.]+\\.", "*."))) {
+        if (names != null && names.stream().anyMatch(one -> isDnsName(one, name))) return socket;
+      }
+      throw new SSLPeerUnverifiedException("the certificate is not valid for " + host);
+    }
+
+    static boolean isDnsName(List<?> entry, String name) {
+      return entry.get(0).equals(2) && name.equalsIgnoreCase((String) entry.get(1));
+    }
+
+    // Each character of `message` is one byte.
+    static Response parse(String message) throws IOException {
+      String[] parts = message.split("\r\n\r\n", 2);
+      if (parts.length < 2 || !message.startsWith("HTTP/1.")) throw new IOException("no HTTP response");
+      var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+      parts[0].lines().skip(1).map(line -> line.split(":", 2))
+          .forEach(header -> headers.put(header[0], header[1].trim()));
+      String body = headers.containsKey("Transfer-Encoding") ? joinChunks(parts[1]) : parts[1];
+      if (body.length() < Long.parseLong(headers.getOrDefault("Content-Length", "0"))) {
+        throw new IOException("the response is incomplete");
+      }
+      return new Response(Integer.parseInt(message, 9, 12, 10), new String(body.getBytes(ISO_8859_1), UTF_8),
+          headers.getOrDefault("X-ClusterKit-Cluster", ""),
+          Long.parseLong(headers.getOrDefault("X-ClusterKit-Index", "0")));
+    }
+
+    static String joinChunks(String chunks) throws IOException {
+      var body = new StringBuilder();
+      var sizeLine = Pattern.compile("(\\p{XDigit}+).*\r\n").matcher(chunks);
+      for (int at = 0; at < chunks.length() && sizeLine.region(at, chunks.length()).lookingAt(); ) {
+        int size = Integer.parseInt(sizeLine.group(1), 16);
+        if (size == 0) return body.toString();
+        body.append(chunks, sizeLine.end(), Math.min(sizeLine.end() + size, chunks.length()));
+        at = sizeLine.end() + size + 2;
+      }
+      throw new IOException("the response is incomplete");
+    }
   }
 
   // A JSON value. Strings, numbers and booleans have a `text`, arrays have `items`, and objects have

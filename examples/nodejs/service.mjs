@@ -1,13 +1,16 @@
 // An HTTP service that registers with ClusterKit, follows its other instances, and routes requests by key.
 // Usage: node service.mjs HOST PORT
 import { hash } from 'node:crypto';
+import { ALL } from 'node:dns';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import http from 'node:http';
+import https from 'node:https';
+import * as consumers from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const SERVICE = 'greeter';
 const FORWARDED = 'x-greeter-forwarded';
-const TOKEN = process.env.CLUSTERKIT_TOKEN;
+const TOKEN = process.env.CLUSTERKIT_TOKEN?.trim();
 const AUTHORIZATION = TOKEN ? { Authorization: `Bearer ${TOKEN}` } : undefined;
 // The first address is the node next to this program. The instance is registered there.
 const NODES = (process.env.CLUSTERKIT_ADDRESS || '127.0.0.1:8080').split(',')
@@ -30,7 +33,29 @@ let partitionCount = 1;
 
 /** @param {string} what @param {any} error */
 function warn(what, error) {
-  console.error(`${what}: ${error.cause?.message || error.message}`);
+  // If a name has several addresses, `errors` has one error for each.
+  console.error(`${what}: ${error.errors?.join(', ') ?? error.cause?.message ?? error.message}`);
+}
+
+/**
+ * Sends a request, and reads the whole response within `timeout` milliseconds. It does not use `fetch`, which
+ * refuses ports such as 6000, or `URL`, which refuses names such as web.1.
+ * @param {string} method @param {string} url
+ * @param {{body?: string, headers: http.OutgoingHttpHeaders, timeout: number}} options
+ */
+async function send(method, url, { body, headers, timeout }) {
+  const parts = /^(https?):\/\/(?:\[(.+?)\]|([^:/]+))(?::(\d+))?(\/.*)$/.exec(url);
+  if (!parts) throw new Error('expected HOST:PORT or [IPV6]:PORT, optionally after http:// or https://');
+  const [, scheme, ipv6, name, port, path] = parts;
+  const signal = AbortSignal.timeout(timeout);
+  // Without the hint, a name loses its address ::1 on a machine that has no other IPv6 address.
+  const options = { method, host: ipv6 ?? name, port, path, headers, signal, hints: ALL };
+  /** @type {http.IncomingMessage} */
+  const response = await new Promise((resolve, reject) => {
+    (scheme === 'https' ? https : http).request(options, resolve).on('error', reject).end(body);
+  });
+  const text = await consumers.text(response);
+  return { status: response.statusCode ?? 0, headers: response.headers, text };
 }
 
 /**
@@ -39,19 +64,17 @@ function warn(what, error) {
  * @param {{body?: object, headers?: Record<string, string>, timeout?: number, allow?: number[]}} options
  */
 async function call(method, url, { body, headers, timeout = 3000, allow = [] } = {}) {
-  const response = await fetch(url, {
-    method,
+  const { status, text, headers: received } = await send(method, url, {
     body: body && JSON.stringify(body),
     headers: { 'Content-Type': 'application/json', ...AUTHORIZATION, ...headers },
-    signal: AbortSignal.timeout(timeout),
+    timeout,
   });
-  const text = await response.text();
-  if (!response.ok && !allow.includes(response.status)) throw new Error(`${response.status} ${text}`);
+  if (status !== 200 && !allow.includes(status)) throw new Error(`${status} ${text}`);
   return {
-    found: response.ok,
+    found: status === 200,
     body: JSON.parse(text),
-    cluster: response.headers.get('X-ClusterKit-Cluster') ?? '',
-    index: Number(response.headers.get('X-ClusterKit-Index')),
+    cluster: String(received['x-clusterkit-cluster'] ?? ''),
+    index: Number(received['x-clusterkit-index'] ?? 0),
   };
 }
 
@@ -107,15 +130,14 @@ async function route(key, isForwarded) {
   if (isForwarded) return [200, greet(key)];
   const keyHash = hash('md5', key, 'buffer').readUInt32BE();
   const partition = partitions[`partition-${keyHash % partitionCount}`];
-  for (const node of partition ? [partition.primary_node, ...partition.replica_nodes] : []) {
-    const owner = instances.find((instance) => instance.node === node);
-    if (!owner) continue;
-    if (node === registration.node && owner.id === id) return [200, greet(key)];
+  const nodes = partition ? [partition.primary_node, ...partition.replica_nodes] : [];
+  for (const owner of nodes.flatMap((node) => instances.filter((instance) => instance.node === node))) {
+    if (owner.node === registration.node && owner.id === id) return [200, greet(key)];
     const address = `${owner.address.includes(':') ? `[${owner.address}]` : owner.address}:${owner.port}`;
     try {
-      const options = { headers: { [FORWARDED]: 'true' }, signal: AbortSignal.timeout(2000) };
-      const response = await fetch(`http://${address}/?key=${encodeURIComponent(key)}`, options);
-      return [response.status, await response.text()];
+      const options = { headers: { [FORWARDED]: 'true' }, timeout: 2000 };
+      const response = await send('GET', `http://${address}/?key=${encodeURIComponent(key)}`, options);
+      return [response.status, response.text];
     } catch (error) {
       warn(`cannot forward to ${address}`, error);
     }
@@ -128,7 +150,7 @@ function greet(key) {
   return `Hello ${key}, from ${id}\n`;
 }
 
-const server = createServer(async (request, response) => {
+const server = http.createServer(async (request, response) => {
   const url = request.url ?? '';
   const [status, text] = request.method === 'GET' && /^\/\?key=[!-%'-~]*$/.test(url)
     ? await route(new URLSearchParams(url.slice(1)).get('key') ?? '', FORWARDED in request.headers)

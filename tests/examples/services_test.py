@@ -35,15 +35,22 @@ def request(address: str, method: str, path: str, headers: dict[str, str] | None
 
 
 class LaggingNode(BaseHTTPRequestHandler):
-    """Responds as a node of the same cluster that has applied almost nothing. No instance may stay with it."""
+    """Responds as a node of the same cluster that has applied almost nothing. No instance may stay with it.
+
+    Under /broken, it responds with JSON that overflows a parser's stack.
+    """
     polled: set[str] = set()
 
     def do_GET(self) -> None:
-        self.polled.add(self.path.split("?")[0])
+        is_broken = self.path.startswith("/broken/")
         self.send_response(200)
         self.send_header("X-ClusterKit-Cluster", self.headers["X-ClusterKit-Cluster"])
-        self.send_header("X-ClusterKit-Index", "1")
+        self.send_header("X-ClusterKit-Index", "1000000" if is_broken else "1")
         self.end_headers()
+        if is_broken:
+            self.wfile.write(b"[" * 100_000)
+            return
+        self.polled.add(self.path.split("?")[0])
         self.wfile.write(json.dumps({"cursor": "old", "instances": [], "full": True, "hash_config": {"modulo": 1},
                                      "cluster": {"partition_map": {"partitions": {}}}}).encode())
 
@@ -69,7 +76,8 @@ class Greeters(Cluster):
         threading.Thread(target=self.lagging.serve_forever, daemon=True).start()
 
     def start_instance(self, machine: Machine, port: int, *command: str | Path) -> str:
-        nodes = [machine.address, f"{self.network}.9:8080", *(seed for seed in self.seeds if seed != machine.address)]
+        nodes = [machine.address, f"{self.network}.9:8080/broken", f"{self.network}.9:8080",
+                 *(seed for seed in self.seeds if seed != machine.address)]
         environment = {**os.environ, "CLUSTERKIT_ADDRESS": ",".join(nodes), "CLUSTERKIT_TOKEN": self.token}
         process = subprocess.Popen([*command, machine.host, str(port)], env=environment)
         self.processes.append(process)
@@ -139,7 +147,7 @@ def run(cluster: Greeters, node_program: str, java_program: str) -> None:
         first.cli("service", "deregister", "greeter", "--id", address)
     wait_for("the instances are back", lambda: cluster.listed() == [java, nodejs, other], 30)
 
-    step("When their node is killed, the instances skip a lagging node and follow another one.")
+    step("When their node is killed, the instances skip a broken and a lagging node, and follow another one.")
     kill(first.node)
     cluster.wait_for_routes({second.name: other})
     wait_for("the lagging node was polled", lambda: LaggingNode.polled == {"/v1/map", "/v1/services/greeter"}, 30)
