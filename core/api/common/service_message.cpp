@@ -167,14 +167,20 @@ void writeCheck(JsonText& json, const ServiceCheck& check) {
 
 std::string firstLine(const std::string& text) { return text.substr(0, text.find('\n')); }
 
-// Returns the first line of the worst check's output.
+// Returns the maintenance, and the first line of the output of the worst other check.
 std::string problemOfChecks(const ServiceRecord& service) {
-  const auto check = std::ranges::max_element(service.checks, {}, &ServiceCheck::status);
-  if (check == service.checks.end() || check->status == CheckStatus::Passing) return {};
-  if (isMaintenance(check->spec.id))
-    return check->spec.notes.empty() ? "maintenance" : "maintenance: " + firstLine(check->spec.notes);
-  const std::string said = firstLine(check->output);
-  return said.empty() ? "check " + check->spec.id + " has not passed" : said;
+  std::string maintenance, failure;
+  CheckStatus status = CheckStatus::Passing;
+  for (const ServiceCheck& check : service.checks) {
+    if (check.status != CheckStatus::Passing && isMaintenance(check.spec.id)) {
+      maintenance = check.spec.notes.empty() ? "maintenance" : "maintenance: " + firstLine(check.spec.notes);
+    } else if (check.status > status) {
+      status = check.status;
+      failure = firstLine(check.output);
+      if (failure.empty()) failure = "check " + check.spec.id + " has not passed";
+    }
+  }
+  return maintenance + (maintenance.empty() || failure.empty() ? "" : "; ") + failure;
 }
 
 std::string problemOf(const ClusterState& state, const ServiceRecord& service) {

@@ -2,6 +2,7 @@
 
 #include "api/common/caller_permissions.hpp"
 #include "api/common/endpoint_call.hpp"
+#include "cluster/model/service_maintenance.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit::http {
@@ -37,8 +38,10 @@ void authorizeRegistration(Call& call, const ClusterState& state, const ServiceR
   requireOwner(findService(state, service.node, service.spec.id));
   for (const ServiceCheck& check : service.checks) {
     requireOwner(ownerOfCheck(state, service.node, check.spec.id));
-    // Such a check would pose as the maintenance mode of the node or of another instance.
-    if (isMaintenance(check.spec.id) && check.spec.id != maintenanceCheckId(service.spec.id))
+    // Such a check would pose as the maintenance mode of the node or of another instance, or take the ID that
+    // keeps another instance during its maintenance.
+    if ((isMaintenance(check.spec.id) && check.spec.id != maintenanceCheckId(service.spec.id)) ||
+        check.spec.id.starts_with(kClosedCheckPrefix))
       requirePermission(call.by, state, serviceRule(AccessRight::Write, {}));
   }
 }

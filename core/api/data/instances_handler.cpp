@@ -9,6 +9,7 @@
 #include "api/data/routes.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "cluster/model/service_maintenance.hpp"
 #include "cluster/model/service_moves.hpp"
 #include "http/common/client_headers.hpp"
 #include "services/spec/check_target.hpp"
@@ -180,6 +181,10 @@ void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckSt
   const NodeId self = api.local.node().id;
   const auto [node, name, id] = namedInstance(api, *state, call, query.text("node"));
   const ServiceRecord& service = requireInstance(*state, node, name, id);
+  if (isClosed(service))
+    throw RequestError(ErrorCode::notFound,
+                       "service " + id + " has deregistered during its maintenance; register it again",
+                       Applied::no);
   const auto asked = query.text("check");
   if (asked && !hasCheck(service, *asked))
     throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);

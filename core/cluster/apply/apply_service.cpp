@@ -5,6 +5,7 @@
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_old_results.hpp"
 #include "cluster/apply/apply_step.hpp"
+#include "cluster/model/service_maintenance.hpp"
 #include "cluster/model/service_moves.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/quota/service_quota.hpp"
@@ -77,7 +78,7 @@ void addRun(ApplyStep& step, const NodeId& node, const SetCheckStatuses::RunChan
   storeService(step, std::move(service));
 }
 
-// Returns true if `run` was the service's last one. The caller then removes the service.
+// Returns true if `run` was the service's last one. The caller then closes or removes the service.
 bool endRun(ApplyStep& step, ServiceRecord service, std::uint64_t run) {
   if (std::erase(service.runs, run) == 0) return false;
   if (service.runs.empty()) return true;
@@ -184,6 +185,27 @@ LogIndex take(ApplyStep& step, ServiceRecord service) {
   return step.index;
 }
 
+// Returns true if the instance stays for its maintenance. It cannot if another one uses the ID of the check.
+bool closeInMaintenance(ApplyStep& step, const ServiceRecord& service) {
+  if (step.state.level < kClosedInstancesLevel || !hasMaintenance(service)) return false;
+  if (!isClosed(service) && findCheck(step.state, service.node, closedCheckId(service.spec.id)) != nullptr)
+    return false;
+  take(step, closedInstance(service));
+  return true;
+}
+
+Outcome changedMeanwhile(const ServiceRecord& service, std::uint64_t version) {
+  return refused(OutcomeCode::VersionConflict, "service " + service.spec.id + " has changed meanwhile",
+                 version);
+}
+
+Outcome deregisterIfUnchanged(ApplyStep& step, const ServiceRecord& service, std::uint64_t expected) {
+  const ServiceRecord* present = findService(step.state, service.node, service.spec.id);
+  const std::uint64_t version = present ? present->changedAt.value : 0;
+  if (version != expected) return changedMeanwhile(service, version);
+  return applyBody(step, DeregisterService{service.node, service.spec.id});
+}
+
 }  // namespace
 
 void returnService(ApplyStep& step, ServiceRecord parked) {
@@ -194,6 +216,10 @@ void returnService(ApplyStep& step, ServiceRecord parked) {
 
 Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   ServiceRecord service = command.service;
+  // This is the resume of a closed instance, or the end of `deregister_after`.
+  if (step.state.level >= kClosedInstancesLevel && command.expected && isClosed(service) &&
+      !hasMaintenance(service))
+    return deregisterIfUnchanged(step, service, *command.expected);
   if (!command.expected)
     service = withOtherRuns(step.state, withAttachedChecks(step.state, withKnownNode(step.state, service)));
   std::optional<ServiceRecord> externalNode;
@@ -205,9 +231,7 @@ Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   if (auto refusal = whyNotApplication(step.state, service, node)) return *std::move(refusal);
   const ServiceRecord* present = replacedBy(step.state, service);
   const std::uint64_t version = present ? present->changedAt.value : 0;
-  if (command.expected.value_or(version) != version)
-    return refused(OutcomeCode::VersionConflict, "service " + service.spec.id + " has changed meanwhile",
-                   version);
+  if (command.expected.value_or(version) != version) return changedMeanwhile(service, version);
   const bool onlyMoves =
       present != nullptr && present->node != service.node && sameDefinition(*present, service);
   if (auto refusal = onlyMoves ? std::nullopt : beyondServiceQuota(step.state, service, node))
@@ -233,7 +257,8 @@ Outcome applyBody(ApplyStep& step, const DeregisterService& command) {
   }
   if (known == nullptr)
     return refused(OutcomeCode::NotFound, "node " + command.node + " has no service " + command.id);
-  if (command.run != 0 && !endRun(step, **known, command.run)) return appliedAt(step.index);
+  if (command.run != 0 && (!endRun(step, **known, command.run) || closeInMaintenance(step, **known)))
+    return appliedAt(step.index);
   if (const ServicePointer own = *known; own->external && own->ofNode()) {
     removeServicesOf(step, command.node);
     return appliedAt(step.index);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/model/service_maintenance.hpp"
 #include "cluster/model/service_moves.hpp"
 #include "services/agent/service_changes.hpp"
 #include "services/spec/check_origin.hpp"
@@ -50,7 +51,8 @@ CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& se
           explained,
           {},
           service->clusterWide && check.output == kNoResultYet,
-          unconfirmedFor};
+          unconfirmedFor,
+          hasMaintenance(*service)};
 }
 
 // A service that announces its start makes the earlier results void.
@@ -73,6 +75,12 @@ bool isLeftToFormerNode(const ClusterState& state, const CheckSchedule& schedule
     return !schedule.hasExpired(id) || schedule.isForbidden(id) ||
            (isExpected && !schedule.hasEverPassed(id));
   });
+}
+
+// Closing removes the instance only if it is unchanged, so a maintenance that has just begun keeps it.
+CommandBody removalOf(const ClusterState& state, const ServiceRecord& service) {
+  if (state.level < kClosedInstancesLevel) return DeregisterService{service.node, service.spec.id};
+  return RegisterService{closedInstance(service), service.changedAt.value};
 }
 
 }  // namespace
@@ -139,7 +147,7 @@ void CheckReporter::follow() {
   runs_.follow(changes);
   if (begins) changes = serviceChanges(PersistentMap<ServicePointer>(), state->services, self_.node);
   for (const auto& [before, service] : changes) {
-    if (!service) continue;
+    if (!service || isClosed(*service)) continue;  // The checks of a closed instance take no reports.
     for (const ServiceCheck& check : service->checks) {
       CheckSchedule::Known known = knownOf(*state, service, check);
       if (begins && hasTimeToLive(check) && check.changedAt <= beganAt)
@@ -230,7 +238,7 @@ void CheckReporter::verifyFollowedService() {
     return check.spec.interval == Duration{} || runner_.schedule().hasSucceeded(check.spec.id);
   };
   verified_ = !instances.empty() && std::ranges::all_of(instances, [&](const ServiceView& instance) {
-    return std::ranges::all_of(instance.service->checks, passes);
+    return !isClosed(*instance.service) && std::ranges::all_of(instance.service->checks, passes);
   });
   if (verified_) api_.local.storeHeartbeat(0);
 }
@@ -278,15 +286,16 @@ void CheckReporter::removeExpired() {
     if (service.empty()) continue;  // a check of the node itself, which stays
     const auto state = coordinator_.state();
     const ServiceRecord* record = findService(*state, self_.node, service);
-    if (record == nullptr || isLeftToFormerNode(*state, runner_.schedule(), *record, loop_.wall())) continue;
-    propose(DeregisterService{self_.node, service}, loop_.now() + kChangeLimit,
-            [this, service](const auto& response) {
-              if (response && response.value().applied())
-                log_.warn("service_removed",
-                          {{"service", service}, {"reason", "critical for longer than deregister_after"}});
-              else  // The schedule will report the service again.
-                log_.debug("checks_not_told", {{"reason", problemOf(response)}});
-            });
+    if (record == nullptr || hasMaintenance(*record) ||
+        isLeftToFormerNode(*state, runner_.schedule(), *record, loop_.wall()))
+      continue;
+    propose(removalOf(*state, *record), loop_.now() + kChangeLimit, [this, service](const auto& response) {
+      if (response && response.value().applied())
+        log_.warn("service_removed",
+                  {{"service", service}, {"reason", "critical for longer than deregister_after"}});
+      else  // The schedule will report the service again.
+        log_.debug("checks_not_told", {{"reason", problemOf(response)}});
+    });
   }
 }
 

@@ -192,7 +192,8 @@ void CheckSchedule::trackChange(const std::string& name, Check& check, Monotonic
   if (check.found && check.found->output.size() > kMaxUnreplicatedOutput && !changed_.contains(name))
     std::string(cutUtf8(check.found->output, kMaxUnreplicatedOutput - 3) + "...").swap(check.found->output);
   const Duration deregisterAfter = check.known.spec->deregisterAfter;
-  const bool ends = status == CheckStatus::Critical && check.hadItsChance && deregisterAfter > Duration{};
+  const bool ends = status == CheckStatus::Critical && check.hadItsChance && deregisterAfter > Duration{} &&
+                    !check.known.inMaintenance;
   check.expired = check.expired && ends;
   if (!ends)
     setTime(ends_, name, check.deregisterAt, std::nullopt);

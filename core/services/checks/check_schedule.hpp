@@ -46,6 +46,7 @@ class CheckSchedule {
     // The status comes from another node, and no result has confirmed it for this long since the move. That
     // time counts against the check's TTL or threshold, and the first result is replicated in any case.
     std::optional<Duration> unconfirmedFor = {};
+    bool inMaintenance = false;  // `deregister_after` starts again when the service's maintenance ends.
   };
   // Adds or updates a check. Returns true if the check is new or its definition has changed; its schedule
   // then starts again.
