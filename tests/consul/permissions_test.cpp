@@ -151,6 +151,7 @@ TEST_F(ConsulLimitedTokens, CannotChangeANode) {
            {"agent/check/fail/disk"},
            {"agent/check/deregister/disk"},
            {"agent/service/register", R"({"Name":"web","Check":{"CheckID":"_node_maintenance","TTL":"9s"}})"},
+           {"agent/service/register", R"({"Name":"web","Check":{"CheckID":"_service_closed:a","TTL":"9s"}})"},
            {"catalog/register", R"({"Node":"db","Address":"10.0.0.2"})"},
            {"catalog/register", R"({"Node":"db","Address":"10.0.0.2","Service":{"Service":"web"}})"},
            {"catalog/register", R"({"Node":"new","Address":"10.0.0.3","Service":{"Service":"web"}})"},

@@ -280,6 +280,21 @@ TEST_F(ServicesOverHttp, LeavesAnInstanceToItsOtherRuns) {
   EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
 }
 
+TEST_F(ServicesOverHttp, KeepsTheMaintenanceOfAnInstanceWhoseProgramRestarts) {
+  const std::string target = "/v1/services/web/a", body = R"({"checks":[{"ttl":"30s","status":"passing"}]})";
+  const std::string run = "X-ClusterKit-Run: a1\r\n";
+  put(target, body, run);
+  put(target + "/maintenance?reason=deploy", "");
+  EXPECT_EQ(request("DELETE", target, "", run).status, 200);
+  EXPECT_THAT(get("/v1/services/web").body,
+              HasSubstr(R"("problem":"maintenance: deploy; its program has deregistered")"));
+  expectError(post(target + "/pass"), 404, "not_found", "not_applied");
+  EXPECT_THAT(put(target, body, run).body, HasSubstr(R"("problem":"maintenance: deploy")"));
+  EXPECT_EQ(request("DELETE", target, "", run).status, 200);
+  EXPECT_EQ(request("DELETE", target + "/maintenance").status, 200);
+  EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
+}
+
 TEST_F(ApiTest, IgnoresTheRunOfAnInstanceBelowLevel8) {
   for (const std::string run : {"a1", "b2"})
     EXPECT_EQ(put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})", "X-ClusterKit-Run: " + run + "\r\n")

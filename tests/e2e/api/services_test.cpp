@@ -67,6 +67,19 @@ TEST_F(Services, AServiceThatStopsToReportFailsAndIsRemoved) {
   EXPECT_TRUE(eventually([&] { return found(node, "job", false) == std::vector<std::string>{"b"}; }));
 }
 
+TEST_F(Services, StayInMaintenanceDespiteDeregisterAfter) {
+  TestNode& node = oneNode();
+  const std::string checks = R"({"checks":[{"ttl":"1h","status":"passing","deregister_after":"100ms"}]})";
+  for (const std::string id : {"a", "b"}) add(node, "job/" + id, checks);
+  ASSERT_EQ(node.send({"PUT", "/v1/services/job/a/maintenance"}).status, 200);
+  for (const std::string id : {"a", "b"})
+    ASSERT_EQ(node.send({"POST", "/v1/services/job/" + id + "/fail"}).status, 200);
+  // The instance b has failed later, so its removal shows that the time is over.
+  EXPECT_TRUE(eventually([&] { return found(node, "job", false) == std::vector<std::string>{"a"}; }));
+  ASSERT_EQ(node.send({"DELETE", "/v1/services/job/a/maintenance"}).status, 200);
+  EXPECT_TRUE(eventually([&] { return found(node, "job", false).empty(); }));
+}
+
 TEST_F(Services, OfTheConfigurationAreCheckedToo) {
   AnsweringServer web([](const std::string&) { return httpOk("fine"); });
   TestNode& node = oneNode({{"service.web.address", web.address()},

@@ -20,7 +20,8 @@ class Schedule : public testing::Test {
       return {service,      std::make_shared<CheckSpec>(definition),
               status,       configured,
               explained,    resumed,
-              awaitsReport, unconfirmedFor};
+              awaitsReport, unconfirmedFor,
+              inMaintenance};
     }
   };
   static Known http(std::string id, CheckStatus status = CheckStatus::Passing) {
@@ -278,6 +279,22 @@ TEST_F(Schedule, AServiceIsNotRemovedBeforeItsCheckHasRun) {
   EXPECT_THAT(schedule_.expired(now_), IsEmpty());
   finish(run, CheckStatus::Critical);
   EXPECT_THAT(schedule_.expired(now_ + 1s), ElementsAre("web"));
+}
+
+TEST_F(Schedule, StartsDeregisterAfterAgainWhenMaintenanceEnds) {
+  Known check = ttl("a", 0s, CheckStatus::Critical);
+  check.definition.deregisterAfter = 60s;
+  put(check);
+  now_ += 59s;
+  check.inMaintenance = true;
+  put(check);
+  now_ += 600s;
+  schedule_.report("a", {CheckStatus::Critical}, now_);
+  EXPECT_EQ(schedule_.nextWake(), std::nullopt);
+  check.inMaintenance = false;
+  put(check);
+  EXPECT_THAT(schedule_.expired(now_ + 59s), IsEmpty());
+  EXPECT_THAT(schedule_.expired(now_ + 60s), ElementsAre("web"));
 }
 
 TEST_F(Schedule, GivesAMovedInstanceItsTtlBeforeItCountsAsCritical) {
