@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "base/blanks.hpp"
 #include "base/command_variables.hpp"
 #include "base/text.hpp"
 #include "cli/arguments/foreign_flags.hpp"
@@ -48,8 +49,9 @@ std::vector<std::string> nodesFrom(const std::string& address, const std::string
 
 // Splits a list such as "a:1,b:1" into `nodes`; `address` becomes the first of them.
 void splitAddresses(Request& request) {
+  request.address = std::string(withoutOuterBlanks(request.address));
   if (request.address.find(',') == std::string::npos) return;
-  for (const std::string& node : splitTrimmed(request.address, ',')) {
+  for (const std::string& node : splitWithoutBlanks(request.address, ',')) {
     if (node.empty())
       throw UsageError("an address is empty: expected comma-separated addresses such as 127.0.0.1:8080");
     request.nodes.push_back(node);

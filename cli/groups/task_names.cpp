@@ -6,6 +6,7 @@
 #include <istream>
 #include <iterator>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
 #include "cli/arguments/arguments.hpp"
@@ -36,7 +37,8 @@ TaskNames tasksOfLines(std::istream& in, const std::string& source) {
   const std::string text = taskTextOf(in, source);
   TaskNames tasks;
   std::size_t number = 0;
-  for (const std::string& line : splitTrimmed(text, text.find('\n') != std::string::npos ? '\n' : '\r')) {
+  for (const std::string& line :
+       splitWithoutBlanks(text, text.find('\n') != std::string::npos ? '\n' : '\r')) {
     ++number;
     if (line.empty()) continue;
     if (const std::string fault = faultOfTaskName(line); !fault.empty())
@@ -52,7 +54,7 @@ TaskNames tasksOfLines(std::istream& in, const std::string& source) {
 TaskNames tasksOfWords(const std::vector<std::string>& words) {
   TaskNames tasks;
   for (const std::string& word : words) {
-    for (const std::string& name : splitTrimmed(word, ',')) {
+    for (const std::string& name : splitWithoutBlanks(word, ',')) {
       if (const std::string fault = faultOfTaskName(name); !fault.empty()) throw UsageError(fault);
       tasks.insert(name);
     }

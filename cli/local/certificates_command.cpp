@@ -8,6 +8,7 @@
 #include <set>
 #include <span>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/whole_file.hpp"
@@ -54,8 +55,8 @@ Holder serverOf(const std::string& word) {
   const std::size_t equals = word.find('=');
   Holder server{word.substr(0, equals), {"localhost", "127.0.0.1", "::1"}};
   checkHolderName(server.name);
-  const auto hosts =
-      equals == std::string::npos ? std::vector{server.name} : splitTrimmed(word.substr(equals + 1), ',');
+  const auto hosts = equals == std::string::npos ? std::vector{server.name}
+                                                 : splitWithoutBlanks(word.substr(equals + 1), ',');
   for (const std::string& host : hosts) {
     if (!isHost(host))
       throw UsageError("new certificates: " + inQuotes(host) + " of " + server.name +

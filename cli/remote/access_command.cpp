@@ -1,5 +1,6 @@
 // `clusterkit access` and `clusterkit token`: authentication and permissions.
 
+#include "base/blanks.hpp"
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
@@ -40,7 +41,8 @@ std::string tokenTarget(const std::string& name) { return "/v1/tokens/" + http::
 std::string tokenBody(const Arguments& arguments) {
   JsonText json;
   json.beginObject().key("rules").beginArray();
-  for (std::size_t i = 1; i < arguments.words().size(); ++i) json.string(arguments.word(i));
+  for (std::size_t i = 1; i < arguments.words().size(); ++i)
+    json.string(withoutOuterBlanks(arguments.word(i)));
   json.endArray();
   for (const auto& [flag, field] :
        {std::pair("--expires", "expires_in"), std::pair("--overlap", "overlap")}) {

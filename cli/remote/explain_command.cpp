@@ -4,6 +4,7 @@
 #include <chrono>
 #include <ctime>
 
+#include "base/blanks.hpp"
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -52,8 +53,9 @@ void printSince(Printer& out, const std::string& indent, const JsonBody& object)
 void writeNewNode(JsonText& json, const Arguments& arguments, const std::string& text) {
   const std::size_t colon = text.find(':');
   json.beginObject().field("id", text.substr(0, colon));
-  for (const std::string& option :
-       colon == std::string::npos ? std::vector<std::string>() : splitTrimmed(text.substr(colon + 1), ',')) {
+  for (const std::string& option : colon == std::string::npos
+                                       ? std::vector<std::string>()
+                                       : splitWithoutBlanks(text.substr(colon + 1), ',')) {
     const std::string value = option.substr(option.find('=') + 1);
     const auto weight = http::parseDecimal(value);
     if (option.starts_with("zone="))

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/blanks.hpp"
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "cli/common/answers.hpp"
@@ -98,14 +99,16 @@ std::string serviceBody(const Arguments& arguments) {
     json.field("port", *number);
   }
   json.key("tags").beginArray();
-  for (const std::string& tag : arguments.values("--tag")) json.string(tag);
+  for (const std::string& tag : arguments.values("--tag")) json.string(withoutOuterBlanks(tag));
   json.endArray().key("meta").beginObject();
   std::map<std::string, std::string> meta;
   for (const std::string& entry : arguments.values("--meta")) {
     const std::size_t equals = entry.find('=');
     if (equals == 0 || equals == std::string::npos)
       arguments.refuse("--meta '" + entry + "': expected KEY=VALUE");
-    if (!meta.emplace(entry.substr(0, equals), entry.substr(equals + 1)).second)
+    if (!meta.emplace(withoutOuterBlanks(entry.substr(0, equals)),
+                      withoutOuterBlanks(entry.substr(equals + 1)))
+             .second)
       arguments.refuse("--meta " + entry.substr(0, equals) + " is given twice");
   }
   for (const auto& [key, value] : meta) json.field(key, value);

@@ -4,9 +4,11 @@
 #include <optional>
 #include <set>
 
+#include "base/blanks.hpp"
 #include "base/command_variables.hpp"
 #include "base/text.hpp"
 #include "config/settings_schema.hpp"
+#include "options/lookalikes.hpp"
 #include "options/options.hpp"
 #include "options/secrecy.hpp"
 
@@ -143,14 +145,15 @@ std::string citedName(std::string_view text) {
 
 KeyOverride parseAssignment(const std::string& text, const std::string& origin) {
   const std::size_t equals = text.find('=');
-  const std::string name = text.substr(0, equals);
+  const std::string name = withPlainSpaces(withoutLeadingBlanks(text.substr(0, equals)));
   const std::size_t first = name.find('.');
   const std::size_t last = name.rfind('.');
-  const std::string where = origin + " " + citedName(text);
+  const std::string where = origin + " " + citedName(withoutLeadingBlanks(text));
   const std::string flag = origin.starts_with("--") ? origin + " " : "";
   if (equals == std::string::npos || first == std::string::npos || first == 0 || last + 1 == name.size() ||
       name.find_first_of(": \t", last) != std::string::npos)
-    throw ConfigError(where + ": allowed: " + flag + "section.key=value or " + flag + "sink.NAME.key=value");
+    throw ConfigError(where + ": allowed: " + flag + "section.key=value or " + flag + "sink.NAME.key=value" +
+                      lookalikeHint(name));
   KeyOverride out{name.substr(0, first), "", name.substr(last + 1), text.substr(equals + 1), origin};
   if (last > first) out.instance = name.substr(first + 1, last - first - 1);
   return out;
@@ -167,8 +170,8 @@ std::vector<KeyOverride> parseAssignments(std::span<const std::string> texts, co
   std::vector<KeyOverride> out;
   std::set<std::string> seen;
   for (const auto& text : texts) {
-    out.push_back(parseAssignment(text, origin));
-    if (!seen.insert(text.substr(0, text.find('='))).second)
+    const KeyOverride& given = out.emplace_back(parseAssignment(text, origin));
+    if (!seen.insert(given.kind + "." + given.instance + "." + given.key).second)
       throw ConfigError(origin + " " + inQuotes(text.substr(0, text.find('='))) +
                         ": this key is given twice");
   }

@@ -11,9 +11,11 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "config/config_file.hpp"
 #include "config/section_builder.hpp"
+#include "options/lookalikes.hpp"
 
 namespace clusterkit {
 namespace {
@@ -47,7 +49,7 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
     const std::string_view part(text + start, static_cast<std::size_t>(length));
     if (depth_ == 3 && !error_) {
       text_ += part;
-    } else if (!trimmed(part).empty()) {
+    } else if (!withoutLeadingBlanks(part).empty()) {
       guarded([&] {
         builder_.fail(line(), "text stands outside of a key's element; allowed: <key>value</key>");
       });
@@ -100,7 +102,7 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
                                   inQuotes(name) + "; allowed: 'name' on a section such as sink" +
                                   (depth_ == 3 ? builder_.nestingHint(name) : ""));
       }
-      instance = attributes.getValue(i);
+      instance = withPlainSpaces(withoutOuterBlanks(attributes.getValue(i)));
       if (instance.empty()) builder_.fail(line(), "element " + inQuotes(name) + " has an empty name");
     }
     if (depth_ == 2) builder_.open(name, instance, line());
@@ -118,6 +120,14 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
   std::string key_, text_;
   std::size_t keyLine_ = 0;
 };
+
+// XML allows only ASCII spaces inside of a tag and before the root element.
+std::string hintAboutLine(std::string_view text, int number) {
+  const std::vector<std::string> lines = splitTrimmed(text, '\n');
+  if (number < 1 || number > std::ssize(lines)) return {};
+  const std::string unseen = firstLookalike(lines[static_cast<std::size_t>(number - 1)]);
+  return unseen.empty() ? "" : "; this line has " + unseen;
+}
 
 }  // namespace
 
@@ -138,7 +148,7 @@ std::vector<ConfigSection> parseXml(std::string_view text, const std::string& fi
     parser.parseMemoryNP(text.data(), text.size());
   } catch (const Poco::XML::SAXParseException& e) {
     malformed.emplace(handler.builder().at(static_cast<std::size_t>(std::max(e.getLineNumber(), 0))) +
-                      ": is not valid XML: " + oneLine(e.message()));
+                      ": is not valid XML: " + oneLine(e.message()) + hintAboutLine(text, e.getLineNumber()));
   } catch (const Poco::Exception& e) {
     malformed.emplace(file + ": is not valid XML: " + oneLine(e.displayText()));
   }

@@ -1,13 +1,16 @@
 #include "config/effective_config.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
+#include "base/blanks.hpp"
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "config/config_warnings.hpp"
 #include "config/settings_schema.hpp"
+#include "options/lookalikes.hpp"
 #include "options/secrecy.hpp"
 #include "options/written_value.hpp"
 
@@ -31,7 +34,51 @@ std::map<std::string, std::string> derivedValues(const Settings& settings) {
 }
 
 bool hasQuotedArgument(std::string_view command) {
-  return command.find_first_of("\"'", command.find_first_of(" \t")) != command.npos;
+  const std::string plain = withPlainSpaces(withoutOuterBlanks(command));
+  const std::string arguments = plain.substr(std::min(plain.find_first_of(" \t"), plain.size()));
+  return std::ranges::any_of(std::array{"\"", "'", "\u201C", "\u2018"},
+                             [&](const char* quote) { return arguments.contains(quote); });
+}
+
+// Names a character that the value keeps, although it looks like another one or like nothing.
+std::string doubtAboutCharacters(const std::string& kind, const ck_option& row, const OptionValue& value) {
+  const std::string_view key = row.name;
+  const bool isForDisplay =
+      key == "check_name" || key.ends_with("notes") || (key == "name" && (kind == "node" || kind == "check"));
+  if (isForDisplay) return {};
+  std::vector<std::string> parts = row.type == CK_TYPE_LIST ? value.items : std::vector{value.text};
+  if (key == "headers" || key == "check_command") parts = {withPlainSpaces(value.text)};
+  if (key == "subjects") parts = splitWithoutBlanks(value.text, ',');
+  for (const std::string& part : parts) {
+    const std::string kept = key == "meta" ? splitWithoutBlanks(part, '=').front() : part;
+    if (const std::string unseen = firstLookalike(kept); !unseen.empty())
+      return "the value has " + unseen + "; type it again if that is not meant";
+    const bool isUnparsedList = key == "headers" || key == "subjects";
+    if (!isUnparsedList && (kept.contains("\u201C") || kept.contains("\u201D")))
+      return "curly quotes are part of this text; remove or replace them if they are not meant";
+  }
+  return {};
+}
+
+// Recognizes "a; b" among tags, and "a=1 b=2" in meta. A tag with = may be a proxy's rule, which has spaces.
+bool joinsItemsWithoutComma(std::string_view key, const std::string& list) {
+  if (list.contains('"') || list.contains("\u201C")) return false;
+  return std::ranges::any_of(splitWithoutBlanks(list, ','), [key](const std::string& item) {
+    const std::size_t equals = item.find('=');
+    if (equals == item.npos) return key == "tags" && item.find_first_of("; ") != item.npos;
+    const std::string_view value = withoutOuterBlanks(std::string_view(item).substr(equals + 1));
+    return key == "meta" && value.find('=', value.find_first_of("; ")) != value.npos;
+  });
+}
+
+std::string doubtAboutItems(const std::string& name, const ck_option& row, const OptionValue& value) {
+  const auto isNoHost = [](const std::string& item) { return !parseAddress(item + ":1"); };
+  if (name == "http.allowed_hosts" && std::ranges::any_of(value.items, isNoHost))
+    return "an item is not a host name, so it matches no request; write names without a scheme, port or *, "
+           "and separate them with commas";
+  if (name.starts_with("service.") && joinsItemsWithoutComma(row.name, value.text))
+    return "only a comma separates items; if this is one item, put it in double quotes";
+  return {};
 }
 
 std::string doubtAboutKey(const std::string& name, const ck_option& row, const ConfigValue& value) {
@@ -94,6 +141,9 @@ class KeyCollector {
       key.quoted = key.origin + ": " + sectionTitle(section) + " " + row.name +
                    (hidden ? "" : " = " + inQuotes(key.value));
       if (written) key.doubt = doubtAboutKey(name, row, given->second);
+      if (written && key.doubt.empty())
+        key.doubt = doubtAboutCharacters(section.kind, row, options.value(row.name));
+      if (written && key.doubt.empty()) key.doubt = doubtAboutItems(name, row, options.value(row.name));
     }
   }
 

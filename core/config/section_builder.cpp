@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "config/settings_schema.hpp"
+#include "options/lookalikes.hpp"
 #include "options/options.hpp"
 #include "options/secrecy.hpp"
 
@@ -29,6 +30,8 @@ void SectionBuilder::fail(std::size_t line, const std::string& what) const {
 
 void SectionBuilder::open(const std::string& kind, const std::string& instance, std::size_t line) {
   if (kind.empty()) fail(line, "a section without a name; allowed: [node], [sink.audit] and so on");
+  if (const std::string unseen = firstLookalike(kind + instance); !unseen.empty())
+    fail(line, "the title of this section has " + unseen);
   for (const auto& section : sections_) {
     if (section.kind == kind && section.instance == instance)
       fail(line, sectionTitle(section) + ": this section is given twice, first at " + section.origin);
@@ -56,7 +59,7 @@ ConfigValue& SectionBuilder::add(const std::string& key, std::string value, std:
   const std::string nearest = key.empty() ? "" : nearestName(lowered(leadingName(key)), known);
   fail(line, title + (isShown ? inQuotes(key) : "the text before the first =") + " is not a key" +
                  (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
-                 "; allowed: a-z, 0-9 and _" + nestingHint(key));
+                 "; allowed: a-z, 0-9 and _" + nestingHint(key) + lookalikeHint(key));
 }
 
 std::string SectionBuilder::nestingHint(std::string_view key) const {

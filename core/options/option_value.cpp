@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <optional>
 #include <stdexcept>
+#include <utility>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 
@@ -83,6 +85,20 @@ std::string takeQuoted(std::string_view& rest) {
   return item;
 }
 
+// Works like takeQuoted() for the curly quotes of a word processor. They count only around a whole item.
+std::optional<std::string> takeCurlyQuoted(std::string_view& rest) {
+  constexpr std::pair<std::string_view, std::string_view> kCurly[] = {{"\u201C", "\u201D"},
+                                                                      {"\u201E", "\u201C"}};
+  for (const auto& [open, close] : kCurly) {
+    const std::size_t end = rest.starts_with(open) ? rest.find(close) : rest.npos;
+    if (end == rest.npos) continue;
+    const std::string_view after = withoutLeadingBlanks(rest.substr(end + close.size()));
+    if (!after.empty() && after.front() != ',') continue;
+    return std::string(std::exchange(rest, after).substr(open.size(), end - open.size()));
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::vector<std::string> choicesOf(const ck_option& row) {
@@ -91,19 +107,21 @@ std::vector<std::string> choicesOf(const ck_option& row) {
 
 std::vector<std::string> parseList(const std::string& text) {
   std::vector<std::string> items;
-  std::string_view rest = trimmed(text);
+  std::string_view rest = withoutOuterBlanks(text);
   if (rest.empty()) return items;
   for (;;) {
-    rest = trimmed(rest);
-    if (!rest.empty() && rest.front() == '"') {
+    rest = withoutLeadingBlanks(rest);
+    if (auto item = takeCurlyQuoted(rest)) {
+      items.push_back(*std::move(item));
+    } else if (!rest.empty() && rest.front() == '"') {
       items.push_back(takeQuoted(rest));
-      rest = trimmed(rest);
+      rest = withoutLeadingBlanks(rest);
       if (!rest.empty() && rest.front() != ',')
         throw std::invalid_argument("has text between a closing quote and the next comma");
     } else {
-      const auto item = trimmed(rest.substr(0, rest.find(',')));
-      if (item.empty()) throw std::invalid_argument("has an empty list item; write \"\" if it is meant");
-      items.emplace_back(item);
+      const auto plain = withoutOuterBlanks(rest.substr(0, rest.find(',')));
+      if (plain.empty()) throw std::invalid_argument("has an empty list item; write \"\" if it is meant");
+      items.emplace_back(plain);
       rest.remove_prefix(std::min(rest.find(','), rest.size()));
     }
     if (rest.empty() || rest == ",") return items;

@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "base/text.hpp"
+#include "options/lookalikes.hpp"
 #include "options/option_value.hpp"
 #include "options/secrecy.hpp"
 #include "options/secret_file.hpp"
@@ -51,7 +52,17 @@ std::string faultText(const ConfigSection& section, const std::string& origin, c
 
 std::string withSyntaxHint(const std::string& what, std::string_view text) {
   const std::string hint = syntaxHint(text);
-  return hint.empty() ? what : what + "; " + hint;
+  return what + (hint.empty() ? lookalikeHint(text) : "; " + hint);
+}
+
+std::string withSyntaxHint(const std::string& what, const ConfigValue& value) {
+  return withSyntaxHint(what,
+                        std::string_view(value.text).substr(0, value.text.size() - value.comment.size()));
+}
+
+std::string keyHint(const std::string& key) {
+  const std::string unseen = firstLookalike(key);
+  return unseen.empty() ? "" : "; the key has " + unseen;
 }
 
 // Returns what follows the key in an error.
@@ -125,7 +136,7 @@ void CheckedOptions::Values::checkNames(const ConfigSection& from, const OptionR
     const std::string nearest = meansSeeds ? "seeds" : nearestName(key, allowed);
     const std::string what = "unknown key" +
                              (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
-                             "; allowed: " + joined(allowed);
+                             "; allowed: " + joined(allowed) + keyHint(key);
     if (mayBeStraySecret(key, value, allowed))
       throw ConfigError(faultText(section, value.origin, kHiddenValue + (": " + what)));
     // A mistyped key is treated like the nearest one, or else like a command, unless it may be a secret's.
@@ -139,7 +150,7 @@ void CheckedOptions::Values::checkNames(const ConfigSection& from, const OptionR
     const bool mayBeSecret = (hasSecrets() && !isTypoInService) || concernsSecurity(key);
     const std::string cited = mayBeSecret ? "" : citedValue(section, meant, value.text);
     throw ConfigError(
-        faultText(section, value.origin, oneLine(key) + cited + ": " + withSyntaxHint(what, value.text)));
+        faultText(section, value.origin, oneLine(key) + cited + ": " + withSyntaxHint(what, value)));
   }
 }
 
@@ -174,13 +185,13 @@ std::optional<CheckedOptions::Values::Entry> CheckedOptions::Values::given(const
     if (empty && (row.flags & CK_OPTION_REQUIRED) == 0)
       throw std::invalid_argument("is empty; allowed: " + allowedText(row) +
                                   "; this key protects access or data, so omit it if it is not needed");
-    const std::string text = meantText(row, at->second, rules.baseFolder);
+    const std::string text = meantTextIn(section.kind, row, at->second, rules.baseFolder);
     return Entry{parseOption(row, text, rules.baseFolder), at->second.origin};
   } catch (const std::invalid_argument& e) {
     const ConfigValue& value = at->second;
-    throw ConfigError(faultText(
-        section, value.origin,
-        row.name + citedValue(section, row, value.text) + ": " + withSyntaxHint(e.what(), value.text)));
+    throw ConfigError(
+        faultText(section, value.origin,
+                  row.name + citedValue(section, row, value.text) + ": " + withSyntaxHint(e.what(), value)));
   }
 }
 
@@ -229,7 +240,7 @@ ConfigError configFault(const ConfigSection& section, const std::string& key, co
                         const std::string& what) {
   return ConfigError(faultText(section, value.origin,
                                oneLine(key) + " = " + inQuotes(withoutCredentials(key, value.text)) + ": " +
-                                   withSyntaxHint(what, value.text)));
+                                   withSyntaxHint(what, value)));
 }
 
 CheckedOptions::CheckedOptions(const ConfigSection& section, OptionRows rows, const OptionRules& rules)

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "base/url_credentials.hpp"
 #include "options/written_value.hpp"
 
 namespace clusterkit {
-namespace {
 
 // The host's own text keys in a sink's section all have the flag kOptionWithoutBlanks.
 bool isPluginText(std::string_view kind, const ck_option& row) {
@@ -17,8 +17,6 @@ bool isPluginText(std::string_view kind, const ck_option& row) {
   if (kind == "transport") return key != "listen" && key != "advertise";
   return kind == "sink" || kind == "store" || kind == "consensus";
 }
-
-}  // namespace
 
 std::optional<std::string> visibleValue(std::string_view kind, const ck_option& row,
                                         const std::string& text) {
@@ -30,8 +28,9 @@ std::optional<std::string> visibleValue(std::string_view kind, const ck_option& 
 }
 
 std::string withoutCredentials(std::string_view key, const std::string& text) {
-  const std::string shown = withCredentialsHidden(text);
   const bool mayBeCommand = key == "check" || key == "check_command" || key == "command";
+  const std::string shown =
+      withCredentialsHidden(mayBeCommand ? withPlainSpaces(withoutOuterBlanks(text)) : text);
   const std::size_t end = mayBeCommand ? shown.find_first_of(" \t?") : shown.find('?', shown.find("://"));
   return end == std::string::npos ? shown : shown.substr(0, end + 1) + kHiddenValue;
 }
@@ -42,9 +41,9 @@ std::string_view leadingName(std::string_view text) {
 }
 
 std::string_view evidentKey(std::string_view line) {
-  line = trimmed(line);
+  line = withoutLeadingBlanks(line);
   const std::string_view name = leadingName(line), rest = line.substr(name.size());
-  return !rest.starts_with('=') && trimmed(rest).starts_with('=') ? name : std::string_view();
+  return !rest.starts_with('=') && withoutLeadingBlanks(rest).starts_with('=') ? name : std::string_view();
 }
 
 bool isPadding(std::string_view value) { return value.find_first_not_of('=') == value.npos; }

@@ -19,6 +19,9 @@ namespace clusterkit {
 
 inline constexpr const char* kHiddenValue = "(hidden)";
 
+// Returns whether `row` is a string or list that a plugin declares for a section of this kind.
+bool isPluginText(std::string_view kind, const ck_option& row);
+
 // Returns what may be shown of `text`, the value of `row` in a section of this kind, or nothing.
 std::optional<std::string> visibleValue(std::string_view kind, const ck_option& row, const std::string& text);
 

@@ -1,12 +1,13 @@
 #include "options/written_value.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <stdexcept>
 #include <string_view>
 #include <utility>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
+#include "options/lookalikes.hpp"
 #include "options/secrecy.hpp"
 
 namespace clusterkit {
@@ -14,33 +15,43 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Word processors turn plain quotes into curly ones, and web pages contain no-break spaces.
+// Word processors turn plain quotes into curly ones.
+constexpr std::string_view kLowQuote = "\u201E";
 constexpr std::pair<std::string_view, std::string_view> kQuotes[] = {
-    {"\"", "\""}, {"'", "'"}, {"\u201C", "\u201D"}, {"\u2018", "\u2019"}};
-constexpr std::string_view kOtherBlank = "\u00A0";
-
-bool opensQuote(std::string_view text) {
-  return std::any_of(std::begin(kQuotes), std::end(kQuotes),
-                     [&](const auto& quote) { return text.starts_with(quote.first); });
-}
-
-// Returns the text unchanged unless quotes enclose all of it.
-std::string_view unquoted(std::string_view text) {
-  for (const auto& [open, close] : kQuotes) {
-    if (!text.starts_with(open)) continue;
-    const std::size_t end = text.find(close, open.size());
-    if (end != std::string_view::npos && end + close.size() == text.size())
-      return text.substr(open.size(), end - open.size());
-  }
-  return text;
-}
+    {"\"", "\""}, {"'", "'"}, {"\u201C", "\u201D"}, {"\u2018", "\u2019"}, {kLowQuote, "\u201C"}};
 
 std::string_view withoutComment(const ConfigValue& value) {
-  std::string_view text(value.text);
-  text.remove_suffix(value.comment.size());
-  while (text.starts_with(kOtherBlank)) text.remove_prefix(kOtherBlank.size());
-  while (text.ends_with(kOtherBlank)) text.remove_suffix(kOtherBlank.size());
-  return text;
+  return withoutOuterBlanks(std::string_view(value.text).substr(0, value.text.size() - value.comment.size()));
+}
+
+// Returns the path under which versions up to 0.8 have created a directory. They removed only a comment after
+// an ASCII space, U+00A0 at the ends, and the other quotes.
+std::string formerPath(const ConfigValue& value) {
+  constexpr std::string_view kNoBreakSpace = "\u00A0";
+  std::string_view text = value.text;
+  for (const char* mark : {" ;", " #", "\t;", "\t#"})
+    if (const std::size_t at = text.find(mark, value.text.size() - value.comment.size()); at != text.npos)
+      text = trimmed(text.substr(0, at));
+  while (text.starts_with(kNoBreakSpace)) text.remove_prefix(kNoBreakSpace.size());
+  while (text.ends_with(kNoBreakSpace)) text.remove_suffix(kNoBreakSpace.size());
+  return std::string(text.starts_with(kLowQuote) ? text : unquoted(text));
+}
+
+// Turns "10 s" into "10s", and "1m 30s" into "1m30s". The space in "1 000" stays, so that it is refused.
+std::string withUnitsJoined(std::string_view text) {
+  const auto isDigit = [](char c) { return c >= '0' && c <= '9'; };
+  std::string joined;
+  for (const std::string& word : splitTrimmed(withPlainSpaces(text), ' ')) {
+    if (word.empty()) continue;
+    const bool separates =
+        !joined.empty() && isDigit(joined.back()) == (isDigit(word.front()) || word.front() == '.');
+    joined += (separates ? " " : "") + word;
+  }
+  return joined;
+}
+
+bool hasListSyntax(const ck_option& row) {
+  return row.type == CK_TYPE_LIST || (row.flags & kOptionListSyntax) != 0;
 }
 
 bool takesAnyText(const ck_option& row) {
@@ -60,14 +71,24 @@ std::string quoted(const std::string& text) {
 
 // Returns true for " ; like this", and false for the " #2" of a name.
 bool isPlainComment(std::string_view comment) {
-  comment = trimmed(comment);
-  return comment.size() < 2 || comment[1] == ' ' || comment[1] == '\t';
+  const std::string plain = withPlainSpaces(withoutOuterBlanks(comment));
+  return plain.size() < 2 || plain[1] == ' ' || plain[1] == '\t';
+}
+
+bool isUrl(const ck_option& row, const ConfigValue& value) {
+  const std::string url = lowered(unquoted(withoutComment(value)));
+  return std::string_view(row.name) == "url" && (url.starts_with("http://") || url.starts_with("https://"));
 }
 
 bool isQuotedUrl(const ck_option& row, const ConfigValue& value) {
-  const std::string_view bare = withoutComment(value), url = unquoted(bare);
-  return std::string_view(row.name) == "url" && url != bare &&
-         (url.starts_with("http://") || url.starts_with("https://"));
+  return isUrl(row, value) && unquoted(withoutComment(value)) != withoutComment(value);
+}
+
+// Single quotes do not enclose the items of a list.
+bool hasSingleQuotedItem(std::string_view list) {
+  return std::ranges::any_of(splitWithoutBlanks(list, ','), [](std::string_view item) {
+    return item.starts_with('\'') || item.starts_with("\u2018");
+  });
 }
 
 bool hasBetween(std::string_view text, std::string_view open, std::string_view close) {
@@ -97,11 +118,14 @@ std::string writtenPath(const ConfigValue& value, const fs::path& baseFolder) {
   // A path such as "/mnt/disk #2/data" is taken whole if "/mnt/disk #2" exists.
   const std::size_t goesOn = value.text.find('/', value.text.size() - value.comment.size());
   if (goesOn != std::string::npos && isThere(baseFolder / value.text.substr(0, goesOn))) return value.text;
-  if (isThere(baseFolder / value.text)) {
-    if (meant == value.text || meant.empty() || !isThere(baseFolder / meant)) return value.text;
-    throw std::invalid_argument("is there under this full name, and also as " + quoted(meant) +
+  for (const std::string& full : {value.text, formerPath(value)}) {
+    if (full.empty() || (full == meant && !quoteStaysOpen) || !isThere(baseFolder / full)) continue;
+    if (meant == full || meant.empty() || !isThere(baseFolder / meant)) return full;
+    const std::string unseen = firstLookalike(full);
+    throw std::invalid_argument("is there under this full name" + (unseen.empty() ? "" : " with " + unseen) +
+                                ", and also as " + quoted(meant) +
                                 "; allowed: one of them, in quotes and without a comment: " + quoted(meant) +
-                                " or " + quoted(value.text));
+                                " or " + quoted(full));
   }
   if (quoteStaysOpen)
     throw std::invalid_argument(
@@ -114,6 +138,20 @@ std::string writtenPath(const ConfigValue& value, const fs::path& baseFolder) {
 
 }  // namespace
 
+bool opensQuote(std::string_view text) {
+  return std::ranges::any_of(kQuotes, [&](const auto& quote) { return text.starts_with(quote.first); });
+}
+
+std::string_view unquoted(std::string_view text) {
+  for (const auto& [open, close] : kQuotes) {
+    if (!text.starts_with(open)) continue;
+    const std::size_t end = text.find(close, open.size());
+    if (end != std::string_view::npos && end + close.size() == text.size())
+      return text.substr(open.size(), end - open.size());
+  }
+  return text;
+}
+
 std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
   if (value.directory.empty()) return writtenPath(value, baseFolder);
   const std::string path = writtenPath(value, value.directory);
@@ -122,8 +160,27 @@ std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
 
 std::string meantText(const ck_option& row, const ConfigValue& value, const fs::path& baseFolder) {
   if (takesAnyText(row) && !isQuotedUrl(row, value)) return value.text;
-  return row.type == CK_TYPE_PATH ? meantPath(value, baseFolder)
-                                  : std::string(unquoted(withoutComment(value)));
+  if (row.type == CK_TYPE_PATH) return meantPath(value, baseFolder);
+  const std::string_view text = unquoted(withoutComment(value));
+  return row.type == CK_TYPE_DURATION || row.type == CK_TYPE_SIZE ? withUnitsJoined(text) : std::string(text);
+}
+
+std::string meantTextIn(std::string_view kind, const ck_option& row, const ConfigValue& value,
+                        const fs::path& baseFolder) {
+  std::string text = meantText(row, value, baseFolder);
+  if (hasListSyntax(row) && !isPluginText(kind, row) && hasWideComma(text))
+    throw std::invalid_argument(
+        "has a full-width comma; allowed: ',' between items, and double quotes around an item with a comma");
+  if (!takesAnyText(row) || hasListSyntax(row)) return text;
+  const std::string_view seen = withoutOuterBlanks(text);
+  if (row.type == CK_TYPE_SECRET && isUrl(row, value)) return std::string(seen);
+  if (row.type != CK_TYPE_SECRET)
+    return kind == "cluster" || isPluginText(kind, row) ? text : std::string(seen);
+  if (seen == trimmed(text)) return text;
+  // Only the blanks are searched, so that the error tells nothing about the secret.
+  text.erase(text.find(seen), seen.size());
+  throw std::invalid_argument("begins or ends with " + firstLookalike(text) +
+                              "; allowed: the value without it, or the exact bytes in " + row.name + "_file");
 }
 
 bool isEmptyValue(const ck_option& row, const ConfigValue& value) {
@@ -161,8 +218,7 @@ std::string doubtAbout(const ck_option& row, const ConfigValue& value) {
   if (value.directory.empty() && hasBetween(bare, "${env:", "}"))
     return "${env:NAME} is expanded only in a configuration file";
   if (!takesAnyText(row) || isQuotedUrl(row, value)) return {};
-  const bool isList = row.type == CK_TYPE_LIST || (row.flags & kOptionListSyntax) != 0;
-  const bool keepsQuotes = isList ? opensQuote(bare) && !bare.starts_with('"') : unquoted(bare) != bare;
+  const bool keepsQuotes = hasListSyntax(row) ? hasSingleQuotedItem(bare) : unquoted(bare) != bare;
   if (!keepsQuotes && value.comment.empty()) return {};
   return "quotes and what looks like a comment are part of this text; remove them if they are not meant";
 }

@@ -4,6 +4,9 @@
 // | number, duration, choice, …, and withoutBlanks() | removed           | removed                          |
 // | path                                             | removed           | removed, or refused if ambiguous |
 // | secret, other strings and lists                  | part of the value | part of the value                |
+//
+// Blanks (`base/blanks.hpp`) around a value are removed, unless its bytes may identify something: a secret
+// with a Unicode blank at an end is refused, and the cluster's name and a plugin's strings keep their blanks.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -38,8 +41,17 @@ constexpr ck_option withListSyntax(ck_option row) {
 std::string meantText(const ck_option& row, const ConfigValue& value,
                       const std::filesystem::path& baseFolder);
 
-// Works like meantText() for a path. If a file or directory exists under the text exactly as written, that
-// text is kept: version 0.1.0 created such data directories, and their data must be found again.
+// Works like meantText() for a value in a section of this kind, and also applies the rules for blanks in free
+// text. Throws std::invalid_argument for an ambiguous secret or list too.
+std::string meantTextIn(std::string_view kind, const ck_option& row, const ConfigValue& value,
+                        const std::filesystem::path& baseFolder);
+
+// Returns the text between the quotes that enclose all of `text`, or else all of `text`.
+std::string_view unquoted(std::string_view text);
+bool opensQuote(std::string_view text);
+
+// Works like meantText() for a path. If a file or directory exists under the text as written, that text is
+// kept: earlier versions created such data directories, and their data must be found again.
 std::string meantPath(const ConfigValue& value, const std::filesystem::path& baseFolder);
 
 // Returns whether the user wrote nothing but, where the table above removes them, quotes and a comment.

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <stdexcept>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "http/common/query.hpp"
 #include "target.hpp"
@@ -42,7 +43,7 @@ http::Header parseHeader(const std::string& item, const std::string& place) {
   };
   const std::size_t colon = item.find(':');
   if (colon == std::string::npos) refuse("has no colon");
-  http::Header header{item.substr(0, colon), std::string(trimmed(item.substr(colon + 1)))};
+  http::Header header{item.substr(0, colon), withPlainSpaces(withoutOuterBlanks(item.substr(colon + 1)))};
   if (!isToken(header.name)) refuse("has a name with a character that is not allowed in one");
   if (!isFieldValue(header.value)) refuse("('" + header.name + "') has a control character in its value");
   if (isReserved(lowered(header.name)))
@@ -99,7 +100,7 @@ std::vector<http::Header> currentHeaders(const Settings& settings) {
   std::vector<http::Header> headers = settings.headers;
   if (settings.headersFile.empty()) return headers;
   std::size_t number = 0;
-  for (std::string& line : splitTrimmed(readHeadersFile(settings.headersFile), '\n')) {
+  for (std::string& line : splitWithoutBlanks(readHeadersFile(settings.headersFile), '\n')) {
     ++number;
     if (line.ends_with('\r')) line.pop_back();
     if (!line.empty()) headers.push_back(parseHeader(line, "headers_file: line " + std::to_string(number)));

@@ -3,6 +3,7 @@
 
 #include "base/text.hpp"
 #include "cli/common/command_line.hpp"
+#include "cli/groups/task_names.hpp"
 #include "cli/invocation.hpp"
 #include "cli/table/aliases.hpp"
 
@@ -112,6 +113,13 @@ TEST(Commands, TakeAnAddressWithAnEqualsSignAnywhereBeforeTwoDashes) {
   EXPECT_EQ(parsed("kv get --address=a:1 key"), "a:1: kv, get, key");
   EXPECT_EQ(parsed("kv put --address=a:1 -- key --address=v"), "a:1: kv, put, --, key, --address=v");
   EXPECT_EQ(parsed("lock a -- run --address=b:2"), "127.0.0.1:8080: lock, a, --, run, --address=b:2");
+}
+
+TEST(Commands, IgnorePastedBlanksAroundTheItemsOfAList) {
+  const std::string list = "\uFEFFa:1\u200B,\u00A0b:1\u3000";
+  EXPECT_THAT(parseCommandLine({"--address", list, "nodes"}, [](const char*) { return ""; }).nodes,
+              testing::ElementsAre("a:1", "b:1"));
+  EXPECT_THAT(tasksOfWords({list}), testing::ElementsAre("a:1", "b:1"));
 }
 
 TEST(Commands, PointToTheWebUiTheLeaderAndTheSinks) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "services/spec/check_limits.hpp"
@@ -13,7 +14,7 @@ namespace {
 // Throws std::invalid_argument for a malformed list.
 std::vector<std::string> headerItems(const std::string& text, bool isFile) {
   std::vector<std::string> items;
-  for (const std::string& line : splitTrimmed(text, '\n')) {
+  for (const std::string& line : splitTrimmed(withPlainSpaces(text), '\n')) {
     if (line.empty()) continue;
     for (const std::string& item : isFile ? std::vector{line} : parseList(line)) items.push_back(item);
   }
@@ -43,7 +44,7 @@ void addHeader(CheckSpec& check, std::string_view item) {
 }  // namespace
 
 void readCheckRequest(CheckSpec& check, const CheckedOptions& options, const ConfigSection& section) {
-  const bool hasMethod = options.text("method") != "GET";
+  const bool hasMethod = !equalsIgnoreCase(options.text("method"), "GET");
   const char* given = options.has("headers") ? "headers" : options.has("body") ? "body" : "method";
   if (check.kind != CheckKind::Http && (hasMethod || options.has("headers") || options.has("body")))
     throw options.fault(given, "needs a URL in 'check'");

@@ -1,12 +1,15 @@
 #include "config/sections/check_section.hpp"
 
+#include <algorithm>
 #include <sstream>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cluster/model/session.hpp"
 #include "config/sections/check_request.hpp"
 #include "config/sections/keys.hpp"
+#include "options/lookalikes.hpp"
 #include "services/spec/check_target.hpp"
 
 namespace clusterkit {
@@ -89,13 +92,20 @@ OptionRows withCheckKeys(OptionRows rows) {
   return rows;
 }
 
+// Returns the value of `check` with its kind or scheme in lower case.
+std::string checkAsMeant(const CheckedOptions& options) {
+  const std::string& text = options.text("check");
+  const std::size_t end = std::min(text.find_first_of(":/"), text.size());
+  return lowered(text.substr(0, end)) + text.substr(end);
+}
+
 // Returns true if the check connects to the address of its service.
 bool usesServiceAddress(const std::string& text) {
   return text == "tcp" || text == "grpc" || text.starts_with("grpc/");
 }
 
 void readCheckTarget(CheckSpec& check, const CheckedOptions& options, const Address& address) {
-  const std::string& text = options.text("check");
+  const std::string text = checkAsMeant(options);
   if (usesServiceAddress(text)) {
     if (address.port == 0)
       throw options.fault("check", "needs a port in 'address'; allowed: tcp://host:port or grpc://host:port");
@@ -152,6 +162,16 @@ std::string resolveProgram(const std::string& program, const CheckedOptions& opt
   return path.string();
 }
 
+// The path of a program that exists may have any blank but an ASCII space.
+void splitCommand(CheckSpec& check, const std::string& command, const std::filesystem::path& directory) {
+  const std::string first = command.substr(0, command.find_first_of(" \t\r\n"));
+  std::error_code error;
+  if (std::filesystem::is_regular_file(directory / first, error)) check.target = first;
+  std::istringstream words(withPlainSpaces(command.substr(check.target.size())));
+  if (check.target.empty()) words >> check.target;
+  for (std::string word; words >> word;) check.arguments.push_back(word);
+}
+
 void readScript(CheckSpec& check, const CheckedOptions& options, const ConfigSection& section,
                 const std::filesystem::path& base) {
   check.kind = CheckKind::Script;
@@ -167,11 +187,12 @@ void readScript(CheckSpec& check, const CheckedOptions& options, const ConfigSec
     check.target = command;
     check.arguments = options.list("check_args");
   } else {
-    std::istringstream words(command);
-    words >> check.target;
-    for (std::string word; words >> word;) check.arguments.push_back(word);
+    splitCommand(check, command, directory);
   }
-  if (hasList && command.find_first_of(" \t") != command.npos &&
+  if (std::ranges::any_of(check.arguments, startsWithLongDash))
+    throw options.fault(hasList ? "check_args" : "check_command",
+                        "has an argument that starts with a long dash; allowed: - or -- before an option");
+  if (hasList && withPlainSpaces(command).find_first_of(" \t") != command.npos &&
       !std::filesystem::is_regular_file(directory / command, error))
     throw options.fault("check_command", "names no file; allowed with check_args: only the program's path");
   check.target = resolveProgram(check.target, options, directory);
@@ -199,7 +220,7 @@ void refuseKeysWithoutCheck(const CheckedOptions& options, const char* changed) 
 }
 
 void readTimes(CheckSpec& check, const CheckedOptions& options, const ConfigSection& section) {
-  const bool isTtl = options.text("check") == "ttl";
+  const bool isTtl = checkAsMeant(options) == "ttl";
   check.interval = options.duration("interval");
   if (check.interval < Duration(kMinInterval) && (!isTtl || check.interval != Duration{}))
     throw options.fault("interval", "is out of range; allowed: 10ms to 8760h, or 0s with 'check = ttl'");
@@ -223,7 +244,7 @@ SectionSchema checkSection() {
 void addCheck(ServiceSettings& service, const CheckedOptions& options, const ConfigSection& section,
               const CheckRules& rules, const std::filesystem::path& base) {
   const bool isOwn = section.kind == "service";
-  const std::string& text = options.text("check");
+  const std::string text = checkAsMeant(options);
   for (const char* key : {"check_command", "check_args"})
     if (text != "script" && !options.text(key).empty()) throw options.fault(key, "needs 'check = script'");
   ServiceCheck added;

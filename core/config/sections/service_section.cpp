@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "config/sections/check_section.hpp"
@@ -65,7 +66,7 @@ std::string readName(const CheckedOptions& options, const char* key, const std::
   return text;
 }
 
-bool isQuote(char c) { return c == '"' || c == '\''; }
+bool isPlainQuote(char c) { return c == '"' || c == '\''; }
 
 std::map<std::string, std::string> readMeta(const CheckedOptions& options) {
   std::map<std::string, std::string> meta;
@@ -76,13 +77,15 @@ std::map<std::string, std::string> readMeta(const CheckedOptions& options) {
     };
     const std::size_t equals = item.find('=');
     if (equals == item.npos) throw refuse("has no =");
-    const std::string key(trimmed(item.substr(0, equals)));
-    std::string_view value = trimmed(item.substr(equals + 1));
+    const std::string key(withoutOuterBlanks(item.substr(0, equals)));
+    std::string_view value = withoutOuterBlanks(item.substr(equals + 1));
     if (key.empty()) throw refuse("has no key");
-    if (isQuote(key.front())) throw refuse("has a quote in its key");
-    if (!value.empty() && isQuote(value.front())) {
+    if (opensQuote(key)) throw refuse("has a quote in its key");
+    if (!value.empty() && isPlainQuote(value.front())) {
       if (value.size() < 2 || value.back() != value.front()) throw refuse("has a quote that does not end it");
       value = value.substr(1, value.size() - 2);
+    } else {
+      value = unquoted(value);
     }
     if (!isServiceName(key) || !isServiceText(value) || !isUtf8(item))
       throw options.fault("meta",

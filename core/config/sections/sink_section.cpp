@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "cluster/model/event.hpp"
 #include "config/sections/keys.hpp"
@@ -100,11 +101,15 @@ SubjectFilter readSubjects(const CheckedOptions& options) {
     const auto fault = [&](const std::string& what) {
       return options.fault("subjects", "has the item " + inQuotes(item) + what);
     };
-    if (item.find_first_of(" \t\n\r\v\f") != std::string::npos)
+    if (withPlainSpaces(item).find_first_of(" \t\n\r\v\f") != std::string::npos)
       throw fault(" with a space; allowed: service:NAME or key:PREFIX, with commas between the items");
+    if (item.contains(";service:") || item.contains(";key:"))
+      throw fault(" with a semicolon; allowed: commas between the items");
     if (item.find('*') != std::string::npos)
       throw fault(
           ", but * is no wildcard here; allowed: service:NAME with a full name, or key:PREFIX without *");
+    if (opensQuote(item.substr(item.find(':') + 1)))
+      throw fault(" with quotes inside; allowed: service:NAME or key:PREFIX");
     if (!subjects.add(item))
       throw fault("; allowed: service:NAME or key:PREFIX, such as service:web, key:config/");
   }

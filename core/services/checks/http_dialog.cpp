@@ -19,6 +19,14 @@ bool isFraming(std::string_view header) {
          equalsIgnoreCase(header, "Transfer-Encoding");
 }
 
+// Servers know the standard methods only in capitals. Any other method keeps its case.
+std::string methodToSend(const std::string& given) {
+  for (const char* standard :
+       {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "CONNECT"})
+    if (equalsIgnoreCase(given, standard)) return standard;
+  return given.empty() ? "GET" : given;
+}
+
 std::string requestOf(const CheckSpec& check, const Url& url) {
   std::vector<http::Header> headers;
   const auto given = [&check](std::string_view name) {
@@ -67,7 +75,7 @@ std::vector<std::string> secretsOfHeader(const std::string& name, const std::str
 
 HttpDialog::HttpDialog(CheckSpec check, const HttpTarget& target)
     : check_(std::move(check)), url_(target.url) {
-  if (check_.method.empty()) check_.method = "GET";
+  check_.method = methodToSend(check_.method);
   if (target.login)
     secrets_ = {toBase64(target.login->user + ":" + target.login->password), target.login->password};
   for (const auto& [name, value] : check_.headers)

@@ -15,7 +15,7 @@ class AccessCommand : public test::CommandTest {
 };
 
 TEST_F(AccessCommand, MakesListsAndRevokesTokens) {
-  EXPECT_THAT(run("token new", {"deploy", "nodes=read", "values:app/=write"}),
+  EXPECT_THAT(run("token new", {"deploy", "nodes=read", "values:app/=write\u00A0"}),
               MatchesRegex("ck\\.deploy\\.[^ ]+\n"));
   EXPECT_EQ(run("token new", {"Alice B.", "nodes=write", "--certificate"}), "") << "there is no secret";
   EXPECT_EQ(run("token list", {}),

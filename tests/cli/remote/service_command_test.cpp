@@ -13,6 +13,12 @@ class ServiceCommand : public test::CommandTest {
   ServiceCommand() { cluster_.upgrade(); }
 };
 
+TEST_F(ServiceCommand, IgnoresPastedBlanksAroundTagsAndMetadata) {
+  run("service register", {"web", "--tag", "v2\u00A0", "--meta", "\u200Brack=7\u00A0"});
+  EXPECT_THAT(run("service list", {"web"}, Output::Json),
+              testing::AllOf(HasSubstr(R"(["v2"])"), HasSubstr(R"({"rack":"7"})")));
+}
+
 TEST_F(ServiceCommand, RegistersListsAndDeregisters) {
   run("service register", {"web", "--id", "web-1", "--port", "8080", "--tag", "eu", "--tag", "v2", "--meta",
                            "rack=7", "--http", "http://127.0.0.1:8080/", "--interval", "5s"});

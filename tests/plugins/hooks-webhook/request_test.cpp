@@ -58,6 +58,13 @@ TEST(WebhookRequest, CarriesTheConfiguredHeaders) {
   EXPECT_EQ(one.received.headers["x-team"], "blue");
 }
 
+TEST(WebhookRequest, SendsThePastedSpacesOfAHeaderAsPlainOnes) {
+  OneRequest one;
+  Webhook webhook(one.receiver.url(), {{"headers", "Authorization:\u00A0Bearer\u00A0t0ken\u200B"}});
+  ASSERT_EQ(webhook.deliver().status, CK_OK);
+  EXPECT_EQ(one.received.headers["authorization"], "Bearer t0ken");
+}
+
 TEST(WebhookRequest, AMegabyteOfEventArrivesWhole) {
   OneRequest one;
   Webhook webhook(one.receiver.url());

@@ -55,6 +55,14 @@ TEST_F(HttpCheck, NamesALengthOfZeroWhenTheMethodExpectsABody) {
   EXPECT_THAT(ask("http://web/"), HasSubstr("Content-Length: 0\r\n"));
 }
 
+TEST_F(HttpCheck, SendsAStandardMethodInCapitalsAndAnyOtherAsGiven) {
+  for (const auto& [given, sent] :
+       {std::pair{"head", "HEAD /"}, {"Post", "POST /"}, {"options", "OPTIONS /"}, {"Purge", "Purge /"}}) {
+    check_.method = given;
+    EXPECT_THAT(ask("http://web/"), StartsWith(sent));
+  }
+}
+
 TEST_F(HttpCheck, IsOverWhenItHasSeenEnough) {
   ask("http://web/");
   EXPECT_FALSE(dialog_->resultSoFar());
