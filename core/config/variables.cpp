@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/blanks.hpp"
 #include "base/text.hpp"
 #include "options/options.hpp"
 #include "options/secrecy.hpp"
@@ -135,7 +136,7 @@ struct Expansion {
   }
 
   std::optional<std::string> addressOf(const std::string& selector) const try {
-    return addresses.select(selector, where);
+    return addresses.select(withoutOuterBlanks(selector), where);
   } catch (const ConfigError&) {
     if (!lenient && addressFailure == nullptr) throw;
     if (!lenient && !*addressFailure) *addressFailure = std::current_exception();

@@ -75,19 +75,12 @@ class Machines : public testing::Test {
 };
 
 TEST_F(Machines, SelectsAnAddressByInterfaceOrSubnet) {
-  const std::map<std::string, std::string> cases{{"eth0", "10.0.0.7"},
-                                                 {"eth0.100", "fd01::8"},
-                                                 {"lo", "127.0.0.1"},
-                                                 {"10.0.0.0/8", "10.0.0.7"},
-                                                 {"10.0.0.1/24", "10.0.0.7"},
-                                                 {"10.0.0.7/32", "10.0.0.7"},
-                                                 {"192.168.2.0/23", "192.168.2.7"},
-                                                 {"fd00::/64", "fd00::7"},
-                                                 {"FD01:0::/16", "fd01::8"},
-                                                 {"fd00::7/128", "fd00::7"},
-                                                 {"::1/128", "::1"},
-                                                 {"0.0.0.0/0", "10.0.0.7"},
-                                                 {"169.254.0.0/16", "169.254.3.4"}};
+  const std::map<std::string, std::string> cases{
+      {"eth0", "10.0.0.7"},        {"eth0.100", "fd01::8"},           {"lo", "127.0.0.1"},
+      {" eth0\u00A0", "10.0.0.7"}, {"10.0.0.0/8", "10.0.0.7"},        {"10.0.0.1/24", "10.0.0.7"},
+      {"10.0.0.7/32", "10.0.0.7"}, {"192.168.2.0/23", "192.168.2.7"}, {"fd00::/64", "fd00::7"},
+      {"FD01:0::/16", "fd01::8"},  {"fd00::7/128", "fd00::7"},        {"::1/128", "::1"},
+      {"0.0.0.0/0", "10.0.0.7"},   {"169.254.0.0/16", "169.254.3.4"}};
   for (const auto& [selector, address] : cases)
     EXPECT_EQ(expanded("${system.address." + selector + "}"), address) << selector;
 }
@@ -99,7 +92,7 @@ TEST_F(Machines, ListsTheInterfacesIfNoAddressMatches) {
         refusal(zoned("${system.address." + missing + "}")),
         AllOf(testing::StartsWith("6 "), HasSubstr("c.ini:5: [node] zone"), HasSubstr(missing), listed));
   for (const std::string malformed : {"", "10.0.0.7", "10.0.0.0/33", "10.0/16", "10.0.0.0/", "[fd00::]/64",
-                                      "eth0:80", " eth0", "fd00::/129"})
+                                      "eth0:80", "eth 0", "fd00::/129"})
     EXPECT_THAT(refusal(zoned("${system.address." + malformed + "}")),
                 AllOf(testing::StartsWith("2 "), HasSubstr("neither an interface nor a subnet")))
         << malformed;
