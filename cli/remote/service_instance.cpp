@@ -1,6 +1,7 @@
 #include "cli/remote/service_instance.hpp"
 
 #include "clients/cpp/client/instance_id.hpp"
+#include "clients/cpp/client/note.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -17,9 +18,14 @@ std::string instanceIdIn(const Arguments& arguments) {
 
 std::string serviceTarget(const Arguments& arguments, const std::string& action) {
   std::string query = arguments.has("--complete") ? "?complete=true" : "";
-  for (const std::string parameter : {"node", "check", "note", "reason"})
+  const auto add = [&](const std::string& parameter, std::string (*encode)(std::string_view)) {
     if (const auto value = arguments.value("--" + parameter))
-      query += (query.empty() ? "?" : "&") + parameter + "=" + http::percentEncode(*value);
+      query += (query.empty() ? "?" : "&") + parameter + "=" + encode(*value);
+  };
+  add("node", http::percentEncode);
+  add("check", http::percentEncode);
+  add("note", encodeNote);
+  add("reason", encodeNote);
   return "/v1/services/" + http::percentEncode(arguments.word(0)) + "/" +
          http::percentEncode(instanceIdIn(arguments)) + action + query;
 }

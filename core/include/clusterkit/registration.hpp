@@ -21,7 +21,7 @@ namespace clusterkit {
 
 struct ServiceHealth {
   ServiceStatus status = ServiceStatus::Passing;
-  std::string note{};  // The first 4096 bytes become the check's output.
+  std::string note{};  // The first 2 KiB become the check's output.
 };
 
 struct RegistrationOptions {
@@ -58,8 +58,8 @@ class Registration {
   // call of `health`, and then abandons it, so a function that may hang must own what it uses. The health
   // function may call it.
   void close();
-  // Returns the error of the latest report or registration, or nullopt if that has succeeded. In the child
-  // of a fork(), the error has the code "forked".
+  // Returns the error of the latest report or registration, or nullopt if that has succeeded. The code is
+  // "timeout" while a call of `health` outlasts the TTL, and "forked" in the child of a fork().
   std::optional<ClientError> lastError() const;
 
  private:

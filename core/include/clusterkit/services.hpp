@@ -77,7 +77,8 @@ class Services {
   void addClusterWide(const NewService& service);
   // Deregisters the service. Returns false if it was not registered.
   bool remove(const std::string& name, const std::string& id = "");
-  // Reports the status of the service's TTL check. The service must have exactly one such check.
+  // Reports the status of the service's TTL check. The service must have exactly one such check. The first
+  // 2 KiB of `note` become the check's output.
   void report(const std::string& name, ServiceStatus status, const std::string& note = "",
               const std::string& id = "");
 

@@ -16,8 +16,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A node keeps no more of a note, and refuses a much longer request line.
-constexpr std::size_t kMaxNoteBytes = 4096;
 // The first round of a registration may be spent on reading the log index (write_index.hpp).
 constexpr std::size_t kRegistrationRounds = 2;
 
@@ -109,12 +107,11 @@ std::string RegisteredInstance::atNode(const std::string& separator) const {
 
 http::ClientAnswer RegisteredInstance::report(Connections& nodes, const ServiceHealth& health,
                                               MonotonicTime until, std::initializer_list<int> also) {
-  NodeRequest request{
-      .method = http::Method::post,
-      .target = reportTarget(service_.name, id_, health.status, cutUtf8(health.note, kMaxNoteBytes)) +
-                "&check=" + http::percentEncode(heartbeat_.id) + atNode("&"),
-      .headers = {run_},
-      .maxRounds = 1};
+  NodeRequest request{.method = http::Method::post,
+                      .target = reportTarget(service_.name, id_, health.status, health.note) +
+                                "&check=" + http::percentEncode(heartbeat_.id) + atNode("&"),
+                      .headers = {run_},
+                      .maxRounds = 1};
   // A frozen node must leave time to try the others within the TTL.
   if (clusterWide_) request.silence = std::clamp<Duration>(heartbeat_.ttl / 6, 100ms, 1s);
   return ask(nodes, request, until, also);

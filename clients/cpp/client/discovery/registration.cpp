@@ -92,6 +92,8 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
 
   std::optional<ClientError> lastError() const {
     const std::lock_guard guard(mutex_);
+    if (askingThread_ && Clock::now() - askingSince_ > 3 * interval_)
+      return ClientError("timeout", "the health function has not returned within the TTL");
     return error_;
   }
 
@@ -139,6 +141,7 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
   void askHealthUnlocked(std::unique_lock<std::mutex>& guard) {
     const ReportTimer::Callback callback(client_->timer());
     askingThread_ = std::this_thread::get_id();
+    askingSince_ = Clock::now();
     guard.unlock();
     askHealth();
     guard.lock();
@@ -182,6 +185,7 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
   std::condition_variable changed_;
   ReportTimer::Ticket ticket_;
   std::optional<std::thread::id> askingThread_;  // This thread is in the health function.
+  MonotonicTime askingSince_;                    // It has entered that function at this time.
   InstanceConnections* sending_ = nullptr;       // These connections carry the task's running request.
   bool closed_ = false, removalEnded_ = false, abandoned_ = false;
   std::optional<ClientError> error_;

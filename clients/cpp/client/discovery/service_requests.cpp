@@ -4,6 +4,7 @@
 
 #include "base/json_text.hpp"
 #include "clients/cpp/client/instance_id.hpp"
+#include "clients/cpp/client/note.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "http/client/content_coding.hpp"
 #include "http/common/query.hpp"
@@ -106,7 +107,7 @@ std::string instanceTarget(const std::string& name, const std::string& id) {
 
 std::string reportTarget(const std::string& name, const std::string& id, ServiceStatus status,
                          const std::string& note) {
-  return instanceTarget(name, id) + wordFor(status) + "?note=" + http::percentEncode(note);
+  return instanceTarget(name, id) + wordFor(status) + "?note=" + encodeNote(note);
 }
 
 std::string listTarget(const std::string& name, const std::vector<std::string>& tags, Services::Want want) {

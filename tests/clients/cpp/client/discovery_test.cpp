@@ -12,6 +12,7 @@
 
 #include "clients/cpp/client/gzipped.hpp"
 #include "clients/cpp/client/scripted_node.hpp"
+#include "http/common/query.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -46,6 +47,25 @@ TEST_F(Registering, ReportsAnExceptionAsCritical) {
                                   {.health = []() -> ServiceHealth { throw std::runtime_error("broken"); }});
   EXPECT_THAT(node.requests("PUT").at(0).body, testing::HasSubstr(R"("status":"critical")"));
   EXPECT_EQ(node.count("POST /v1/services/web/a/fail?note=broken&"), 1u);
+}
+
+// nginx accepts a request line of 8 KiB by default. Every byte of these names and notes is escaped.
+TEST_F(Registering, KeepsTheRequestLineOfAReportWithin8KiB) {
+  const std::string name(128, '?');
+  node.on("PUT", R"({"node":")" + name + R"("})");
+  std::string euros;
+  while (euros.size() < 9000) euros += "€";
+  for (const std::string& note : {std::string(9000, '"'), euros, std::string(9000, '\xff')}) {
+    const auto health = [&note] { return ServiceHealth{ServiceStatus::Passing, note}; };
+    const Registration registration(nodes, {.name = name, .id = name, .address = name}, {.health = health});
+    Services(nodes).report(name, ServiceStatus::Passing, note, name);
+  }
+  ASSERT_GE(node.count("POST"), 6u);
+  for (const http::Request& report : node.requests("POST")) {
+    EXPECT_LE(("POST " + report.path + "?" + report.query + " HTTP/1.1\r\n").size(), 8192u);
+    const std::string sent = http::parameterIn(report.query, "note").value_or("");
+    EXPECT_EQ(sent.size(), sent.starts_with('"') ? 2048u : 2046u);
+  }
 }
 
 TEST_F(Registering, RegistersAgainAfterARestoreAndWhenTheInstanceIsLost) {
@@ -109,7 +129,7 @@ TEST_F(Registering, SettlesAnUnansweredRegistrationBeforeItDeregisters) {
   EXPECT_THAT(node.last(), testing::StartsWith("DELETE"));
 }
 
-TEST_F(Registering, ClosesWhileTheHealthFunctionHangs) {
+TEST_F(Registering, HasAnErrorAndClosesWhileTheHealthFunctionHangs) {
   std::promise<void> end;
   const auto calls = std::make_shared<std::atomic<int>>(0);
   const auto health = [calls, ended = end.get_future().share()] {
@@ -118,6 +138,9 @@ TEST_F(Registering, ClosesWhileTheHealthFunctionHangs) {
   };
   Registration registration(nodes, web, {.ttl = 60ms, .health = health}, {.timeout = 1s});
   ASSERT_TRUE(eventually([&] { return *calls == 2; }));
+  ASSERT_TRUE(eventually([&] { return registration.lastError().has_value(); }));
+  EXPECT_THAT(registration.lastError().value().what(),
+              testing::HasSubstr("health function has not returned"));
   registration.close();
   EXPECT_THAT(node.last(), testing::StartsWith("DELETE"));
 }
