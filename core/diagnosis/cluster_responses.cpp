@@ -6,9 +6,12 @@
 #include <algorithm>
 #include <functional>
 #include <future>
+#include <utility>
 
 #include "base/api_states.hpp"
+#include "base/cluster_generation.hpp"
 #include "base/reported_state.hpp"
+#include "base/text.hpp"
 #include "cluster/model/copy_waits.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/model/state.hpp"
@@ -146,6 +149,22 @@ void askNode(NodeResponse& node, const Connect& connect) {
   } catch (const std::exception& error) {
     node.silence = error.what();
   }
+}
+
+// Returns 0 for a node that knows no cluster yet.
+ClusterId parseClusterId(const std::string& text) { return ClusterId(parseHex64(text).value_or(0)); }
+
+// A machine that was rebuilt responds at a member's address, but has neither that member's data nor its vote.
+// Only its problem is kept, because that may say how it joins again.
+void silenceIfRebuilt(NodeResponse& node, const NodeResponse& listed, ClusterId own) {
+  const ClusterId theirs = parseClusterId(node.clusterId);
+  const bool isForeign = theirs && !sameCluster(theirs, own);
+  const bool isEmpty = !theirs && !node.waitsFor.empty() && node.status != NodeStatus::Joining;
+  if (!own || (!isForeign && !isEmpty)) return;
+  const NodeResponse stranger = std::exchange(node, listed);
+  node.problem = stranger.problem;
+  node.silence = "the node at " + node.address +
+                 (isForeign ? " belongs to another cluster" : " has no data, and waits to join");
 }
 
 void askAll(std::vector<NodeResponse>& nodes, const std::function<void(NodeResponse&)>& ask) {
@@ -324,7 +343,9 @@ ClusterResponse askCluster(Source& client, const Connect& connect, Topology topo
     alone.address = client.address();
   }
   readConsensus(status, cluster);
-  if (const auto summary = status.object("cluster")) cluster.migrating = summary->flag("migrating") == true;
+  const auto summary = status.object("cluster");
+  cluster.migrating = summary && summary->flag("migrating") == true;
+  const ClusterId clusterId = parseClusterId(summary ? textIn(*summary, "id") : "");
   // The leader has the newest data. Its index is read before those of the others, so a node with a lower one
   // lags.
   const auto leader = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
@@ -333,7 +354,11 @@ ClusterResponse askCluster(Source& client, const Connect& connect, Topology topo
   if (topology == Topology::OfFirstNode || leader == cluster.nodes.end() ||
       !tryCluster(*leader, connect, cluster))
     readCluster(client, cluster);
-  askAll(cluster.nodes, [&connect](NodeResponse& node) { askNode(node, connect); });
+  askAll(cluster.nodes, [&](NodeResponse& node) {
+    const NodeResponse listed = node;
+    askNode(node, connect);
+    silenceIfRebuilt(node, listed, clusterId);
+  });
   askForCommonHash(cluster.nodes, connect);
   if (leaderAt >= cluster.nodes.size()) return cluster;
   // The request for the leader's plan might only time out.

@@ -23,6 +23,17 @@ constexpr const char* kSeparateClusters =
     "do not need, move its data directory aside, and start it with the other node as a seed. To keep both, "
     "correct cluster.seeds";
 
+// Without a leader, no node can be removed. The voters may yet return, so the advice has a condition.
+std::string remedyWithoutLeader(const std::string& stranded, const std::string& seed) {
+  return ", and " + stranded +
+         " has no leader. If most of its voters are lost permanently, it may have the last copy of "
+         "its cluster's keys, tokens and services. To keep that data and give up the cluster at " +
+         seed +
+         ", see "
+         "docs/operate/recovery.md. To give that data up, stop " +
+         stranded + ", move its data directory aside, and start it with " + seed + " in cluster.seeds";
+}
+
 std::string refusalBeside(const std::string& seed, const std::string& cluster) {
   return "this node refuses clients, because it is a cluster of its own while the seed " + seed +
          " belongs to another cluster, " + cluster +
@@ -236,9 +247,10 @@ void PeerScanner::checkPeer(const Target& target, const ScannedPeer& seen) {
   const std::string other = "another cluster, " + clusterOf(seen);
   const auto caller = callers_.find(target.address);
   if (!target.expected.empty())
-    recordFinding(target.address, target.address + ", the address of " + target.expected + ", belongs to " +
-                                      other + ": remove " + target.expected +
-                                      " here, or let it join again there");
+    recordFinding(target.address,
+                  target.address + ", the address of " + target.expected + ", belongs to " + other +
+                      (reachesLeader() ? ": remove " + target.expected + " here, or let it join again there"
+                                       : remedyWithoutLeader("this node", target.address)));
   else if (caller == callers_.end())
     recordFinding(target.address, "the seed " + target.address + " belongs to " + other + kSeparateClusters);
   else
@@ -313,10 +325,16 @@ void PeerScanner::checkDuplicate(const Target& target, const ScannedPeer& seen) 
 void PeerScanner::checkCaller(const NodeId& expected, const ScannedPeer& caller) {
   const ClusterState& state = coordinator_.current();
   const std::string there = clusterOf(caller) + " at " + caller.address;
+  // For a moment, the caller may still name the lost node whose address this one has taken.
+  const bool hasLeader = caller.leader && caller.leader != expected;
+  if (!expected.empty() && !hasLeader)
+    return recordFinding(caller.address, "another cluster, " + there + ", has a node " + expected +
+                                             " at this address" +
+                                             remedyWithoutLeader(caller.node, self_.address));
   if (expected != state.nodeIdOf(self_.member))
     return recordFinding(caller.address, "a node of another cluster, " + there + ", looks for members here" +
                                              (expected.empty() ? kSeparateClusters : ""));
-  if (state.nodes.size() > 1 || !caller.hasLeader)
+  if (state.nodes.size() > 1)
     return recordFinding(caller.address, "another cluster, " + there + ", has a node " + expected +
                                              " at this address: remove it there");
   // This node lost its data, had no seeds in its configuration, and bootstrapped a cluster of its own.

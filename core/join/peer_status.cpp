@@ -33,7 +33,7 @@ std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::stri
     seen.isMigrating = cluster->flag("migrating") == true;
     const std::string role = body.text("role").value_or("");
     seen.runsConsensus = role != "not_started" && role != "removed";
-    seen.hasLeader = body.isObject("leader");
+    if (body.isObject("leader")) seen.leader = body.requiredObject("leader").text("id").value_or("");
     seen.commitIndex = LogIndex(body.number("commit_index").value_or(0));
     seen.leadsAlone = role == "leader" && body.texts("voters").size() == 1;
     const auto engine = body.object("engine");

@@ -20,8 +20,8 @@ struct ScannedPeer {
   std::uint64_t boot = 0, previousBoot = 0;
   ClusterId cluster;  // This is 0 if the node knows of no cluster.
   std::string clusterName;
-  bool runsConsensus = false;  // The node's consensus is running.
-  bool hasLeader = false;
+  bool runsConsensus = false;    // The node's consensus is running.
+  std::optional<NodeId> leader;  // The ID is empty if the node has not applied the leader's record yet.
   // This is set only for a node without a cluster and without data. It is the seed that must bootstrap.
   std::optional<std::string> founder;
   PluginNames plugins = {};

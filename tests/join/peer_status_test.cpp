@@ -17,7 +17,7 @@ TEST(ScannedPeer, AStatusSaysWhoIsThereAndHowToReachIt) {
   EXPECT_EQ(seen->previousBoot, 5u);
   EXPECT_EQ(seen->cluster, ClusterId(0x112233440002abcd));
   EXPECT_EQ(seen->clusterName, "prod");
-  EXPECT_TRUE(seen->runsConsensus && seen->hasLeader && !seen->founder);
+  EXPECT_TRUE(seen->runsConsensus && seen->leader == "n1" && !seen->founder);
 }
 
 TEST(ScannedPeer, ANodeWithoutAClusterNamesWhoIsToFoundIt) {
@@ -25,7 +25,7 @@ TEST(ScannedPeer, ANodeWithoutAClusterNamesWhoIsToFoundIt) {
     "role":"not_started","leader":null,"cluster":{"id":"0000000000000000","name":""}})");
   ASSERT_TRUE(seen);
   EXPECT_EQ(seen->founder, "b:1");
-  EXPECT_FALSE(seen->runsConsensus || seen->hasLeader || seen->cluster);
+  EXPECT_FALSE(seen->runsConsensus || seen->leader || seen->cluster);
 }
 
 TEST(ScannedPeer, AnOlderVersionTellsLess) {

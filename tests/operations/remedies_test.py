@@ -82,6 +82,29 @@ class Remedies(unittest.TestCase):
         cluster.move_aside_and_join(first, second)
         cluster.expect_all_writes()
 
+    def test_a_host_whose_voter_was_rebuilt_joins_the_new_cluster_or_recovers_the_old_one(self):
+        cluster = self.cluster
+        voter = cluster.add()
+        cluster.settings["node.voter"] = "false"
+        joining, keeping = cluster.add(), cluster.add()
+        cluster.write(keeping)
+        cluster.expect_all_writes()
+        voter.kill()
+        shutil.rmtree(voter.data)
+        cluster.restart(voter, {})
+        choices = ("last copy", "recovery.md", f"aside, and start it with {voter.address} in cluster.seeds")
+        for asked, stranded in ((voter, name(joining)), (joining, "this node")):
+            cluster.nodes = [asked]
+            cluster.await_advice(f"{stranded} has no leader", *choices)
+            self.assertNotIn("remove", cluster.cli("check").stdout)
+        cluster.await_advice("n1 does not respond: there is no quorum")
+        cluster.move_aside_and_join(joining, voter)
+        self.assertEqual(cluster.ask(joining, "GET", cluster.written[0])[0], 404)
+        joining.stop()
+        cluster.nodes = [voter, keeping]
+        cluster.recover_from(keeping)
+        cluster.expect_all_writes()
+
     def test_a_restore_harms_production_only_by_force_and_that_can_be_undone(self):
         cluster = self.cluster
         old, = cluster.grow(1)
