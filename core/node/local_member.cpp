@@ -34,7 +34,9 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
       settingsCheck_(base.loop, base.coordinator, base.log,
                      {clusterFacts(settings), settings.given, settings.rebalance, exposure()}),
       accessMemory_(base.coordinator, startup.stack().store(), base.log),
-      machines_(base.loop, base.workers, settings.cluster.seeds) {
+      machines_(base.loop, base.workers, settings.cluster.seeds),
+      sourceRecorder_(base.loop, base.workers, base.coordinator, machines_, base.log,
+                      {self_.member, self_.boot}) {
   base.coordinator.addObserver(machines_);
   status_.expose(exposure());
   status_.setDeclinesVote(self_.declinesVote);

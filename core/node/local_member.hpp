@@ -9,6 +9,7 @@
 #include "node/membership_log.hpp"
 #include "node/node_api.hpp"
 #include "node/settings_check.hpp"
+#include "node/source_recorder.hpp"
 #include "node/startup.hpp"
 #include "node/status_tracker.hpp"
 #include "services/agent/server_watch.hpp"
@@ -74,6 +75,7 @@ class LocalMember {
   SettingsCheck settingsCheck_;
   AccessMemory accessMemory_;
   MemberMachines machines_;
+  SourceRecorder sourceRecorder_;
 };
 
 }  // namespace clusterkit

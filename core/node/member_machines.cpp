@@ -1,6 +1,7 @@
 #include "node/member_machines.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "net/resolver.hpp"
@@ -15,6 +16,13 @@ std::string_view plainAddress(std::string_view address) {
   constexpr std::string_view kMapped = "::ffff:";
   if (address.starts_with(kMapped) && address.contains('.')) address.remove_prefix(kMapped.size());
   return address.substr(0, address.find('%'));
+}
+
+std::vector<std::string> advertisedHostsOf(const NodeSpec& node) {
+  std::vector<std::string> hosts;
+  for (const auto& address : {parseAddress(node.httpAddress), parseAddress(node.transportAddress)})
+    if (address && !std::ranges::contains(hosts, address->host)) hosts.push_back(address->host);
+  return hosts;
 }
 
 }  // namespace
@@ -49,18 +57,36 @@ http::Machine MemberMachines::machineOf(std::string_view address) const {
   return addresses->isComplete ? http::Machine::Stranger : http::Machine::Unknown;
 }
 
+std::optional<std::vector<std::string>> MemberMachines::addressesOf(const NodeSpec& node) const {
+  std::vector<std::string> addresses;
+  for (const std::string& name : advertisedHostsOf(node)) {
+    const auto host = hosts_.find(name);
+    if (host == hosts_.end() || !host->second.isCurrent) return std::nullopt;
+    addresses.append_range(host->second.addresses);
+  }
+  return addresses;
+}
+
+std::vector<std::string> MemberMachines::sample(std::size_t maxHosts) const {
+  const std::size_t step = std::max<std::size_t>(1, (hosts_.size() + maxHosts - 1) / maxHosts);
+  std::vector<std::string> addresses;
+  for (const Host& host : hosts_ | std::views::values | std::views::stride(step))
+    addresses.append_range(host.addresses);
+  return addresses;
+}
+
 void MemberMachines::onState(const ClusterState& state, Events) {
   if (!state.exists()) return;
-  const std::uint64_t hash = state.accessProtected ? state.nodes.hash() : 0;
-  if (std::exchange(nodesHash_, hash) == hash) return;
+  const std::uint64_t hash =
+      state.accessProtected ? mixBits(state.nodes.hash()) ^ state.sourceAddresses.hash() : 0;
+  if (std::exchange(membersHash_, hash) == hash) return;
+  sources_ = state.sourceAddresses;
   Hosts hosts;
   if (state.accessProtected) {
     for (const auto& entry : state.nodes) {
-      const NodeSpec& node = entry.value->spec;
-      for (const auto& address : {parseAddress(node.httpAddress), parseAddress(node.transportAddress)}) {
-        if (!address) continue;
-        Host& host = hosts[address->host];
-        if (isLive(entry.value->status)) host.boots.insert(node.boot);
+      for (const std::string& name : advertisedHostsOf(entry.value->spec)) {
+        Host& host = hosts[name];
+        if (isLive(entry.value->status)) host.boots.insert(entry.value->spec.boot);
       }
     }
   }
@@ -139,7 +165,9 @@ void MemberMachines::publish() {
     addresses->all.insert_range(host.addresses);
     addresses->isComplete = addresses->isComplete && (host.isCurrent || host.boots.empty());
   }
+  for (const auto& entry : sources_) addresses->all.insert_range(entry.value.addresses);
   addresses_.publish(std::move(addresses));
+  listener_();
 }
 
 }  // namespace clusterkit

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,8 +22,8 @@ namespace clusterkit {
 
 // MemberMachines follows the hosts that the members advertise, or the seeds until the node has a state. It
 // looks names up when a member joins, restarts or goes down, and then at growing intervals of up to a minute,
-// because a name server may be slow to learn a new address. It does nothing once the cluster is open or
-// closed.
+// because a name server may be slow to learn a new address. It also trusts the source addresses that the
+// members have recorded. It does nothing once the cluster is open or closed.
 //
 // Use it on the node loop, except for machineOf().
 class MemberMachines final : public ClusterObserver {
@@ -44,6 +45,13 @@ class MemberMachines final : public ClusterObserver {
   void stop() { *isStopped_ = true; }
   // Classifies the numeric address of a client. Any thread may call it.
   http::Machine machineOf(std::string_view address) const;
+
+  // Returns the numeric addresses of the hosts that a member advertises, or nothing until they are looked up.
+  std::optional<std::vector<std::string>> addressesOf(const NodeSpec& node) const;
+  // Returns the numeric addresses of up to `maxHosts` advertised hosts, evenly spread over all of them.
+  std::vector<std::string> sample(std::size_t maxHosts) const;
+  // Calls `listener` whenever a member's record or addresses may have changed.
+  void onChange(Task listener) { listener_ = std::move(listener); }
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
@@ -70,7 +78,9 @@ class MemberMachines final : public ClusterObserver {
   Workers& workers_;
   const LookUp lookUp_;
   Hosts hosts_;
-  std::optional<std::uint64_t> nodesHash_;
+  PersistentMap<SourceAddresses> sources_;
+  std::optional<std::uint64_t> membersHash_;
+  Task listener_ = [] {};
   Duration pause_{};
   bool isLookingUp_ = false;
   Published<Addresses> addresses_{std::make_unique<const Addresses>()};

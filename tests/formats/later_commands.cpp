@@ -26,6 +26,7 @@ class LaterCommands : public CommandScript {
     trackCopies();
     shareAnInstance();
     renewAToken();
+    recordSourceAddresses();
   }
 
  private:
@@ -297,6 +298,11 @@ class LaterCommands : public CommandScript {
                                 .checksHost = true};
     history_.add(commandOf(refused, ""));
     runThrice(MigrateCluster{});
+  }
+
+  void recordSourceAddresses() {
+    const NodeSpec spec = state().nodes.first()->value->spec;
+    runThrice(SetSourceAddresses{spec.member, spec.boot, {"fd00::91", "10.0.0.91"}});
   }
 
   void splitAndReportInBatches() {

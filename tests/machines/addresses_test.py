@@ -68,6 +68,24 @@ class Addresses(NetworkTest):
         self.assertEqual(server.json("clusterkit --json reload")["restart"], [])
         self.assertIn("http.advertise = 10.0.0.1:8080 ", server.run(f"{DAEMON} --print-config"))
 
+    def test_a_members_machine_is_trusted_at_its_virtual_ip_until_that_moves(self) -> None:
+        members = [self.machine(f"server-{number}", f"fd00::{number}") for number in (1, 2, 3)]
+        first, other = members[0], self.machine("other", "fd00::4")
+        first.add_address("fd00::99")
+        self.assertIn("src fd00::99", first.run("ip route get fd00::2"))
+        seeds = "[cluster]\nseeds = [fd00::1]:8080, [fd00::2]:8080, [fd00::3]:8080"
+        for machine in members:
+            machine.write(CONFIG, FILE.replace("eth0", "fd00::/64").replace("[cluster]", seeds))
+            machine.start(DAEMON, "node")
+        put = "curl -s -o /dev/null -w '%{http_code}' -X PUT -d v '[fd00::2]:8080/v1/kv/k'"
+        self.eventually("the virtual IP is trusted", lambda: first.run(put) == "200")
+
+        first.run("ip address delete fd00::99/64 dev eth0")
+        other.add_address("fd00::99")
+        members[1].run("ip neighbour flush dev eth0")
+        self.eventually("the trust ends", lambda: other.run(f"{put} --interface fd00::99") == "401")
+        self.assertNotIn("source_addresses", members[1].run("cat /var/log/node.log"))
+
     def test_serves_all_entries_of_the_three_lists(self) -> None:
         entries = "listen = 127.0.0.1:{0}, [${{system.address.fd00::/64}}]:{0}, 10.0.0.1:{0}\n"
         server = self.started(f"{FILE}[consul]\n{entries.format(8500)}[dns]\n{entries.format(8600)}")

@@ -82,6 +82,27 @@ TEST_F(MemberMachinesTest, OnlyALiveMemberKeepsItsAddressWithoutAName) {
   EXPECT_EQ(machines_.machineOf("10.0.0.2"), Machine::Stranger);
 }
 
+TEST_F(MemberMachinesTest, TrustsARecordedSourceAlsoWhileItsNodeIsDown) {
+  createWithPod();
+  passSeconds(1);
+  apply(SetSourceAddresses{MemberId(2), 1, {"10.0.0.92"}});
+  apply(status(2, NodeStatus::Down));
+  EXPECT_EQ(machines_.machineOf("::ffff:10.0.0.92"), Machine::Member);
+  apply(SetSourceAddresses{MemberId(2), 1, {}});
+  EXPECT_EQ(machines_.machineOf("10.0.0.92"), Machine::Stranger);
+}
+
+TEST_F(MemberMachinesTest, AnnouncesAMembersAddressesOnceTheyAreLookedUp) {
+  createWithPod();
+  std::optional<std::vector<std::string>> addresses = machines_.addressesOf(at(2, "pod"));
+  EXPECT_EQ(addresses, std::nullopt);
+  machines_.onChange([&] { addresses = machines_.addressesOf(at(2, "pod")); });
+  passSeconds(1);
+  EXPECT_EQ(addresses, std::vector<std::string>{"10.0.0.2"});
+  EXPECT_EQ(machines_.sample(2), (std::vector<std::string>{"fd00::1", "10.0.0.2"}));
+  EXPECT_EQ(machines_.sample(1).size(), 1U);
+}
+
 TEST_F(MemberMachinesTest, StartsNoLookupAfterItsStop) {
   createWithPod();
   machines_.stop();

@@ -134,6 +134,7 @@ Outcome applyBody(ApplyStep& step, const SetAccess& command) {
                    "no token has the rule admin=write, so nobody could open access again; make one first");
   step.state.accessClosed = command.closed;
   step.state.accessProtected = false;
+  step.state.sourceAddresses = PersistentMap<SourceAddresses>(step.seed());
   return {OutcomeCode::Applied, {}, step.index.value, {}};
 }
 

@@ -96,6 +96,7 @@ void dropNode(ApplyStep& step, const NodeRecord& node) {
   dropServices(step, node);
   state.nodes.erase(id);
   state.nodesByMember.erase(BigEndianKey(member));
+  state.sourceAddresses.erase(BigEndianKey(member));
   state.topologyIndex = step.index;
   step.nodesChanged = true;
 }

@@ -46,6 +46,8 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   for (auto& node : others) takeOut(step, std::move(node), LeaveReason::RemovedByAdmin);
   if (alone) rememberRestoredOwners(step, before);
   for (const auto& node : state.nodes) forgetCheckResults(step, node.key);
+  // The nodes may continue on other machines, and record their addresses again when they start.
+  state.sourceAddresses = PersistentMap<SourceAddresses>(step.seed());
   markOwnerHistory(step, HistoryMark::Restore);
   countConsulAsChanged(state);  // Watchers may have seen keys that the recovery has lost.
   return {};

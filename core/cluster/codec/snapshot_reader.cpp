@@ -194,6 +194,10 @@ class SnapshotReader::Parser {
   bool admit(const EntryOf<OwnerHistory>& history) {
     return history.value.partition.value < partitions_.size() && fits(history);
   }
+  bool admit(const EntryOf<SourceAddresses>& sources) {
+    return state_.level >= kSourceAddressLevel && state_.findNode(sources.value.member) != nullptr &&
+           fits(sources);
+  }
   bool admit(const EntryOf<Session>& session) {
     indexChecks(state_, session.key, session.value.spec);
     return !session.key.empty();

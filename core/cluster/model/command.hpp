@@ -34,6 +34,7 @@
 #include "cluster/model/service_registry.hpp"
 #include "cluster/model/session.hpp"
 #include "cluster/model/sink_cursor.hpp"
+#include "cluster/model/source_addresses.hpp"
 #include "cluster/model/stores.hpp"
 #include "cluster/swap/swap_commands.hpp"
 #include "cluster/values/transaction.hpp"
@@ -366,7 +367,7 @@ using CommandKinds = std::variant<
     ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary,
     SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode, AdjustClock,
     ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace, AnnounceStart, AnnounceStop, VerifyStore,
-    SetNonVoter, SetDataHooks, RetireHook, ReportCopies, SettleCopies, MigrateCluster>;
+    SetNonVoter, SetDataHooks, RetireHook, ReportCopies, SettleCopies, MigrateCluster, SetSourceAddresses>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -40,6 +40,7 @@
 #include "cluster/model/service_registry.hpp"
 #include "cluster/model/session.hpp"
 #include "cluster/model/sink_cursor.hpp"
+#include "cluster/model/source_addresses.hpp"
 #include "cluster/values/value_ttl.hpp"
 #include "clusterkit/types.hpp"
 #include "placement/partition_map.hpp"
@@ -166,6 +167,7 @@ struct ClusterState : StateHeader, GroupState {
   PersistentMap<SinkCursor> sinkCursors;  // by name, of the hook sinks that only the leader serves
 
   AccessTokens tokens;
+  PersistentMap<SourceAddresses> sourceAddresses;  // The key is BigEndianKey(member).
 
   Sessions sessions;
   PersistentMap<std::string> sessionsByCheck;  // node, check and session id, each behind a NUL -> session id
@@ -283,7 +285,8 @@ using Collections =
                    Collection<26, &ClusterState::workers>, Collection<27, &ClusterState::groupPartitions>,
                    Collection<28, &ClusterState::pins>, Collection<29, &ClusterState::queries>,
                    Collection<30, &ClusterState::userEvents>, Collection<31, &ClusterState::valueTtls>,
-                   Collection<35, &ClusterState::ownerHistory>>;
+                   Collection<35, &ClusterState::ownerHistory>,
+                   Collection<36, &ClusterState::sourceAddresses>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

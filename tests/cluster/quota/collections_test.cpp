@@ -81,6 +81,7 @@ const std::map<int, Stated> kStated = {
     {30, {"userEvents", records(kKeptUserEvents), Kept, Kept}},
     {31, {"valueTtls", kValueQuota, Kept, Kept}},
     {35, {"ownerHistory", kEachPartition, Revised, Revised}},  // it tells of the restore
+    {36, {"sourceAddresses", records(kMaxNodes), Dropped, Dropped}},
 };
 
 struct Content {
@@ -150,6 +151,7 @@ class EachCollection : public QuotaFixture {
     must(BeginMoves{begun, {PartitionId(0), PartitionId(1)}});
     must(FinishHandoffs{begun, {PartitionId(0)}});
     must(SetSinkCursor{{"audit", {EventSeq(1), {}}}});
+    must(SetSourceAddresses{member(1), state().findNode(member(1))->spec.boot, {"fd00::91"}});
     addWhatClientsMake();
     return state();
   }

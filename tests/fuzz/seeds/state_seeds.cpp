@@ -44,6 +44,15 @@ History historyOfValues() {
   return history;
 }
 
+History historyOfSources() {
+  CreateCluster creation{clusterFacts(), nodeSpec(1), kSourceAddressLevel};
+  creation.firstNode.version = versionWithLevel("0.9.0", kSourceAddressLevel);
+  History history;
+  append(history, {{}, {}, {}, creation});
+  append(history, {{}, {}, {}, SetSourceAddresses{MemberId(1), 1, {"fd00::91", "10.0.0.91"}}});
+  return history;
+}
+
 }  // namespace
 
 std::vector<Seed> stateSeeds() {
@@ -56,6 +65,9 @@ std::vector<Seed> stateSeeds() {
   const History values = historyOfValues();
   seeds.push_back({"command", "values", values.commands});
   seeds.push_back({"snapshot", "values", writeSnapshot(values.last)});
+  const History sources = historyOfSources();
+  seeds.push_back({"command", "sources", sources.commands});
+  seeds.push_back({"snapshot", "sources", writeSnapshot(sources.last)});
   return seeds;
 }
 
