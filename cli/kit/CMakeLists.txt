@@ -5,5 +5,7 @@ set_target_properties(clusterkit_kit PROPERTIES OUTPUT_NAME check-plugin UNITY_B
 target_link_libraries(clusterkit_kit PRIVATE clusterkit_kit_parts Poco::Foundation clusterkit_warnings ${CMAKE_DL_LIBS})
 # The program must not load OpenSSL, so that a plugin can bring its own.
 target_link_options(clusterkit_kit PRIVATE -Wl,--as-needed)
+# The kit starts a node for a sink.
+add_dependencies(clusterkit_kit clusterkitd clusterkit_plugins)
 # Optional: a build of just what a node needs can be installed, too.
 clusterkit_install_program(clusterkit_kit lib/clusterkit OPTIONAL)

@@ -17,6 +17,7 @@
 #include "base/text.hpp"
 #include "cli/kit/common/common_rules.hpp"
 #include "cli/kit/common/elf_symbols.hpp"
+#include "cli/kit/test_node.hpp"
 #include "host/loader/plugin_kinds.hpp"
 
 namespace clusterkit::kit {
@@ -78,10 +79,52 @@ std::optional<Verdict> missingSanitizer(const Subject& subject) {
   return std::nullopt;
 }
 
-std::optional<Verdict> leftOut(const Rule& rule, const Request& request) {
-  if (request.left.contains(&rule)) return Verdict{Outcome::Skipped, "--skip names it"};
-  return std::nullopt;
-}
+// Runner runs the rules of one file. It starts the node when the first rule needs it.
+class Runner {
+ public:
+  explicit Runner(const Request& request) : request_(request), conditions_(request.conditions) {}
+
+  // Runs the rules of the subject's component, and passes each result to `add`, in the order of the rules.
+  void runAll(const Subject& subject, const std::function<void(Result)>& add) {
+    const std::vector<const Rule*> rules = rulesFor(subject.note, request_);
+    const Rule* prerequisite = kindOf(subject.note).prerequisite;
+    const bool hasPrerequisite = std::ranges::contains(rules, prerequisite);
+    std::optional<Result> early;  // The prerequisite's result is kept until its turn.
+    std::optional<Verdict> obstacle = missingSanitizer(subject);
+    for (const Rule* rule : rules) {
+      if (obstacle) {
+        add({rule, *obstacle});
+        continue;
+      }
+      if (hasPrerequisite && !early && rule->needs == Needs::Work) early = run(*prerequisite, subject);
+      if (early && rule == prerequisite) {
+        add(*early);
+      } else if (early && early->verdict.blocks && rule->needs == Needs::Work) {
+        add({rule,
+             {Outcome::Skipped,
+              std::string("it could not be checked, because ") + prerequisite->name + " fails"}});
+      } else {
+        const Result result = run(*rule, subject);
+        if (rule == &commonRules().front() && result.verdict.outcome == Outcome::Failed)
+          obstacle = {Outcome::Skipped, "the file does not load"};
+        add(result);
+      }
+    }
+  }
+
+ private:
+  Result run(const Rule& rule, const Subject& subject) {
+    if (request_.left.contains(&rule)) return {&rule, {Outcome::Skipped, "--skip names it"}};
+    if (!node_ && kindOf(subject.note).needsNode && rule.needs != Needs::File)
+      conditions_.nodeAddress = node_.emplace(processes_).address();
+    return processes_.run(rule, subject, conditions_);
+  }
+
+  const Request& request_;
+  Conditions conditions_;
+  RuleProcesses processes_;
+  std::optional<TestNode> node_;
+};
 
 }  // namespace
 
@@ -105,18 +148,10 @@ Report check(const Request& request, const std::function<void(const std::string&
     return report;
   }
   subject.file.notes = notes;
-  RuleProcesses processes;
+  Runner runner(request);
   for (const ComponentNote& note : componentsFor(notes, request)) {
     begin(subject.note = note);
-    std::optional<Verdict> obstacle = missingSanitizer(subject);
-    for (const Rule* rule : rulesFor(note, request)) {
-      const std::optional<Verdict> without = obstacle ? obstacle : leftOut(*rule, request);
-      const Result result =
-          without ? Result{rule, *without} : processes.run(*rule, subject, request.conditions);
-      if (rule == &commonRules().front() && result.verdict.outcome == Outcome::Failed)
-        obstacle = {Outcome::Skipped, "the file does not load"};
-      add(result);
-    }
+    runner.runAll(subject, add);
   }
   return report;
 }

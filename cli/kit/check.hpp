@@ -10,7 +10,8 @@
 namespace clusterkit::kit {
 
 // Runs the rules, and passes the report's text to `show` piece by piece. Throws std::invalid_argument if the
-// file cannot be read or the request does not fit it, and Interrupted after a signal.
+// file cannot be read or the request does not fit it, std::runtime_error if the node for a sink does not
+// start, and Interrupted after a signal.
 Report check(const Request& request, const std::function<void(const std::string&)>& show);
 
 }  // namespace clusterkit::kit

@@ -87,6 +87,15 @@ struct Ending {
   ExitStatus status = {};
 };
 
+// Waits for a signal, for at most `time`. Returns its number if it interrupts the kit, and otherwise 0.
+int awaitInterrupt(int signals, Duration time) {
+  pollfd wait{signals, POLLIN, 0};
+  ::poll(&wait, 1, std::max(1, pollTimeout(time)));
+  signalfd_siginfo came{};
+  const bool interrupts = ::read(signals, &came, sizeof came) > 0 && came.ssi_signo != SIGCHLD;
+  return interrupts ? static_cast<int>(came.ssi_signo) : 0;
+}
+
 // Waits for the child's exit, the deadline or an interrupt, and then kills the child's process group.
 Ending awaitChild(pid_t child, int signals, Clock::time_point deadline) {
   Ending ending;
@@ -95,13 +104,8 @@ Ending awaitChild(pid_t child, int signals, Clock::time_point deadline) {
     checked(::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT), "waitid");
     return info.si_pid != 0;
   };
-  while (ending.interrupt == 0 && !hasEnded() && !(ending.late = Clock::now() >= deadline)) {
-    pollfd wait{signals, POLLIN, 0};
-    ::poll(&wait, 1, std::max(1, pollTimeout(deadline - Clock::now())));
-    signalfd_siginfo came{};
-    if (::read(signals, &came, sizeof came) > 0 && came.ssi_signo != SIGCHLD)
-      ending.interrupt = static_cast<int>(came.ssi_signo);
-  }
+  while (ending.interrupt == 0 && !hasEnded() && !(ending.late = Clock::now() >= deadline))
+    ending.interrupt = awaitInterrupt(signals, deadline - Clock::now());
   signalGroup(child, SIGKILL);
   ::kill(child, SIGKILL);  // it may have left its group
   checked(::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED), "waitid");
@@ -127,6 +131,10 @@ RuleProcesses::~RuleProcesses() {
   std::error_code kept;  // A leftover directory changes no result.
   fs::remove_all(directory_, kept);
   ::sigprocmask(SIG_SETMASK, &maskBefore_, nullptr);
+}
+
+void RuleProcesses::pause(Duration time) {
+  if (const int signal = awaitInterrupt(signals_.get(), time); signal != 0) throw Interrupted{signal};
 }
 
 Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Conditions& conditions) {

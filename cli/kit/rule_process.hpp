@@ -37,6 +37,11 @@ class RuleProcesses {
   // is a failed result. Throws Interrupted, or std::system_error if the child cannot be started.
   Result run(const Rule& rule, const Subject& subject, const Conditions& conditions);
 
+  // Returns the temporary directory, which the destructor removes.
+  const std::filesystem::path& directory() const { return directory_; }
+  // Waits for at most this long. Throws Interrupted.
+  void pause(Duration time);
+
  private:
   // Returns how the child has ended, in words that apply if it has not concluded.
   std::string runChild(const Rule& rule, const Subject& subject, const Conditions& conditions,

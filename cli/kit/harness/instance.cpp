@@ -13,6 +13,17 @@ namespace {
 bool anyHasStarted = false;
 int liveInstances = 0;
 
+// This describes the call of `create` that is running. The context of a ck_config belongs to its options.
+struct Creation {
+  decltype(ck_config::str) readText = nullptr;
+  std::set<std::string>* namesRead = nullptr;
+} creation;
+
+const char* readAndRecord(void* cx, const char* name) noexcept {
+  if (name != nullptr) creation.namesRead->emplace(name);
+  return creation.readText(cx, name);
+}
+
 }  // namespace
 
 Instance::Instance(Trial& trial, Plan plan)
@@ -33,7 +44,8 @@ Instance::Instance(Trial& trial, Plan plan)
 void Instance::create() {
   try {
     const CheckedOptions options = trial_.options(plan_.node, plan_.directory, plan_.settings);
-    const ck_config config = options.config();
+    ck_config config = options.config();
+    creation = {std::exchange(config.str, readAndRecord), &namesRead_};
     const InCall call("create");
     const ck_status status = plan_.component->create(&slot_->host, &config, &self_, &refusal_);
     refusal_.code = status;

@@ -87,6 +87,8 @@ class Instance {
   [[noreturn]] static void cannotStart(const std::string& why);
   // Records that an instance has started with the user's options.
   static void hasStarted();
+  // Returns whether the plugin has asked for this name with ck_config.str in `create`.
+  bool hasRead(const std::string& name) const { return namesRead_.contains(name); }
 
   // Returns the plugin's function table with this ID, or null if the plugin does not offer it.
   const void* find(const char* id) const;
@@ -172,6 +174,7 @@ class Instance {
   Plan plan_;
   ContextSlot* slot_;
   void* self_ = nullptr;
+  std::set<std::string> namesRead_;
   ck_error refusal_ = makeError(CK_OK, "");
   std::atomic<Phase> phase_{Phase::Creating};
   std::atomic<const char*> forbiddenInCreate_{nullptr};

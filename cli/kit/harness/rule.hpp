@@ -1,6 +1,7 @@
 // The type of a conformance rule, and what each kind of plugin provides to the rules that all kinds share.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <span>
 
@@ -9,12 +10,16 @@
 
 namespace clusterkit::kit {
 
+// What a rule needs: only the file, an instance, or an instance that does its work.
+enum class Needs : std::uint8_t { File, Instance, Work };
+
 struct Rule {
   int number;  // Numbers and names never change, and are never reused.
   const char* name;
   const char* demand;  // The requirement in one sentence, as --list prints it.
   // Checks the rule in a process of its own. The rule has passed if this function returns.
   void (*run)(Trial& trial);
+  Needs needs = Needs::Work;
 };
 
 // PluginSession is a started plugin in ordinary use. It lets the shared rules exercise any kind of plugin.
@@ -41,6 +46,9 @@ struct Kind {
   // Sets up what the placeholders in the options name, for an instance that is created without a session. The
   // caller keeps the result while the instance exists. The pointer is null if the kind needs nothing.
   std::shared_ptr<void> (*surroundings)(Trial& trial) = nullptr;
+  // This rule runs before those that need work, and can block them; see failAndBlock(). It may be null.
+  const Rule* prerequisite = nullptr;
+  bool needsNode = false;  // If it is true, the instances get the address of a running node.
 };
 
 }  // namespace clusterkit::kit

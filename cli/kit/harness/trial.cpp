@@ -1,5 +1,6 @@
 #include "cli/kit/harness/trial.hpp"
 
+#include <clusterkit/sink.h>
 #include <dlfcn.h>
 
 #include <algorithm>
@@ -103,7 +104,16 @@ CheckedOptions Trial::options(int node, const fs::path& dataDirectory, const std
     for (const Setting& one : conditions_.settings)
       if (one.node == wanted) set(one);
   for (const Setting& one : more) set(one);
-  return {section, std::move(rows), OptionRules{fs::current_path(), dataDirectory.string(), {}}};
+  CheckedOptions checked(section, std::move(rows),
+                         OptionRules{fs::current_path(), dataDirectory.string(), {}});
+  if (role == "sink") {
+    checked.provide(CK_SINK_NODE_ID, kTestNodeId);
+    checked.provide(CK_SINK_NODE_ADDRESS, conditions_.nodeAddress);
+    checked.provide(CK_SINK_NODE_LOCAL_ADDRESS, conditions_.nodeAddress);
+    checked.provide(CK_SINK_NODE_AUTHORITIES, "");
+    checked.provide(CK_SINK_SCOPE, "every");
+  }
+  return checked;
 }
 
 }  // namespace clusterkit::kit

@@ -21,18 +21,22 @@ namespace clusterkit::kit {
 // The most nodes that a rule runs, and so the highest node number that --set accepts.
 inline constexpr int kMaxTrialNodes = 4;
 
+// The ID of the node that a sink may call, and the name of that node's only service.
+inline constexpr const char *kTestNodeId = "check", *kTestService = "web";
+
 // One plugin option, as given by --set or --wrong-key.
 struct Setting {
   std::string key, value;
   int node = 0;  // The node that gets the option; 0 means every node.
 };
 
-// The user's settings for the whole run.
+// The settings for the whole run.
 struct Conditions {
   // The options of --set, and those of --wrong-key.
   std::vector<Setting> settings, wrongKey;
   std::uint64_t seed = 1;
   Duration timeLimit = std::chrono::minutes(2);  // The limit applies to each rule.
+  std::string nodeAddress = {};                  // The HOST:PORT of the node that a sink may call.
 };
 
 // The component under test, in a plugin file that has been read but not loaded.
@@ -75,8 +79,9 @@ class Trial {
   // Makes options() replace the placeholder "{name}" by `value` from now on.
   void define(const std::string& name, std::string value) { placeholders_[name] = std::move(value); }
   // Builds the options of one node: the user's for all nodes, then the user's for this node, then `more`; the
-  // last value of a key wins. A required path that is not set becomes a file in `dataDirectory`. Throws
-  // ConfigError if the result does not fit the plugin's declarations.
+  // last value of a key wins. A required path that is not set becomes a file in `dataDirectory`. A sink
+  // also gets the values that a node provides. Throws ConfigError if the result does not fit the plugin's
+  // declarations.
   CheckedOptions options(int node, const std::filesystem::path& dataDirectory,
                          const std::vector<Setting>& more);
 

@@ -39,6 +39,7 @@ struct VerdictBoard::Shared {
   std::atomic<std::size_t> breachCount{0};
   std::array<Breach, 32> breaches{};
   std::uint64_t repeated = 0, unlisted = 0;
+  bool blocks = false;
 };
 
 namespace {
@@ -104,7 +105,8 @@ Verdict VerdictBoard::verdict() const {
   const std::string last = oneLine(shared_->reason.data());
   if (all.empty()) return {shared_->outcome, last};
   return {Outcome::Failed,   all.front(),       {all.begin() + 1, all.end()},
-          shared_->repeated, shared_->unlisted, shared_->outcome == Outcome::Unusable ? last : ""};
+          shared_->repeated, shared_->unlisted, shared_->outcome == Outcome::Unusable ? last : "",
+          shared_->blocks};
 }
 
 void breach(std::string_view reason) {
@@ -141,6 +143,11 @@ void conclude(Outcome outcome, std::string_view reason) {
     board->written = true;
   }
   ::_exit(0);
+}
+
+void failAndBlock(std::string_view reason) {
+  board->blocks = true;
+  fail(reason);
 }
 
 std::string statusName(ck_status status) {

@@ -24,6 +24,7 @@ struct Verdict {
   // This many more breaches had the same reason as a listed one, or came after the list was full.
   std::uint64_t repeated = 0, unlisted = 0;
   std::string unfinished = {};  // It says why a failed rule has left cases untried, or is empty.
+  bool blocks = false;          // The rule has ended by failAndBlock().
 };
 
 // VerdictBoard is the shared memory through which a rule's process reports to its parent. It must outlive
@@ -56,6 +57,9 @@ class VerdictBoard {
 [[noreturn]] void conclude(Outcome outcome, std::string_view reason);
 [[noreturn]] inline void fail(std::string_view reason) { conclude(Outcome::Failed, reason); }
 [[noreturn]] inline void skip(std::string_view why) { conclude(Outcome::Skipped, why); }
+// Fails the rule for a plugin that cannot do its work. If the rule is its kind's prerequisite, the rules
+// that need work are then skipped.
+[[noreturn]] void failAndBlock(std::string_view reason);
 // Fails the rule, but lets it continue and find more. The first 32 different reasons are listed, and all
 // other breaches are counted. [any]
 void breach(std::string_view reason);

@@ -7,7 +7,8 @@
 namespace clusterkit::kit {
 namespace {
 
-constexpr std::uint32_t kMaxAttempts = 5;
+constexpr int kMaxFirstEvents = 3;
+constexpr Duration kRetryPause = std::chrono::milliseconds(100);
 
 Reply replyOf(ck_status status) {
   switch (status) {
@@ -38,7 +39,8 @@ void SinkClient::checkTables(const Instance& instance) {
 }
 
 SinkClient::SinkClient(Trial& trial, const ck_component* component, int node)
-    : receiver_(trial),
+    : receiver_(std::make_shared<Receiver>(trial)),
+      nodeAddress_(trial.conditions().nodeAddress),
       instance_(trial, {.node = node,
                         .component = component,
                         .upcallsId = CK_SINK_HOST,
@@ -76,23 +78,47 @@ void SinkClient::probe() {
   });
   instance_.loop().await([&] { return ended.load(); }, "probe to return");
   worker.join();
-  if (status != CK_OK && receiver_.used()) breach("probe returned " + responseText(status, error));
+  if (status != CK_OK && receiver_->used()) breach("probe returned " + responseText(status, error));
 }
 
-TestEvent::Plan SinkClient::nextEvent() {
-  return {.seq = ++lastSeq_, .deadline = instance_.loop().in(instance_.loop().timeout() / 2)};
+bool SinkClient::readsNode() const {
+  return instance_.hasRead(CK_SINK_NODE_LOCAL_ADDRESS) || instance_.hasRead(CK_SINK_NODE_ADDRESS);
+}
+
+std::uint64_t SinkClient::nextDeadline() const { return instance_.loop().in(instance_.loop().timeout() / 2); }
+
+TestEvent::Plan SinkClient::nextEvent() { return {.seq = ++lastSeq_, .deadline = nextDeadline()}; }
+
+std::vector<TestEvent::Plan> SinkClient::stateEvents() {
+  if (!readsNode()) return {};
+  return {{.seq = 0, .type = "sink_start"},
+          {.seq = ++lastSeq_, .type = "gap"},
+          {.seq = ++lastSeq_, .type = "service_change"}};
 }
 
 bool SinkClient::hasArrived(const Delivery& delivery) const {
-  return receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) != std::string::npos;
+  return receiver_->taken().find(TestEvent::subjectOf(delivery.seq)) != std::string::npos;
+}
+
+const Delivery& SinkClient::deliverFirst() {
+  for (int count = 1;; ++count) {
+    const Delivery& delivery = insist(nextEvent());
+    if (delivery.reply == Reply::Done || delivery.reply == Reply::Again || count == kMaxFirstEvents)
+      return delivery;
+  }
 }
 
 // The wait tells a filter from a sink that acknowledges too early.
-bool SinkClient::filtersEvents() {
-  const Delivery& first = deliver(nextEvent());
-  const auto passedOn = [&] { return first.reply != Reply::Done || !receiver_.used() || hasArrived(first); };
-  mustArrive_ = instance_.loop().runUntil(passedOn, std::chrono::seconds(1));
-  return !mustArrive_;
+bool SinkClient::passesOn(const Delivery& acknowledged) {
+  mustArrive_ = instance_.loop().runUntil([&] { return hasArrived(acknowledged); }, std::chrono::seconds(1));
+  return mustArrive_;
+}
+
+std::vector<std::uint64_t> SinkClient::acknowledged() const {
+  std::vector<std::uint64_t> numbers;
+  for (const Delivery& delivery : deliveries_)
+    if (delivery.isUsual && delivery.reply == Reply::Done) numbers.push_back(delivery.seq);
+  return numbers;
 }
 
 // The receiver is checked here, before the sink's thread can continue.
@@ -100,7 +126,7 @@ void SinkClient::respond(Delivery& delivery, Reply reply, const std::string& tex
   const std::string event = "event " + std::to_string(delivery.seq);
   if (delivery.answered.exchange(true)) return breach("the sink completed " + event + " twice");
   delivery.event.revoke();
-  if (reply == Reply::Done && delivery.isUsual && receiver_.used()) {
+  if (reply == Reply::Done && delivery.isUsual && receiver_->used()) {
     if (hasArrived(delivery))
       mustArrive_ = true;
     else if (mustArrive_)
@@ -122,7 +148,7 @@ void SinkClient::callSimple(Delivery& delivery) {
 
 const Delivery& SinkClient::begin(const TestEvent::Plan& plan) {
   std::unique_lock lock(mutex_);
-  Delivery& delivery = deliveries_.emplace_back(plan);
+  Delivery& delivery = deliveries_.emplace_back(plan, nodeAddress_);
   const std::uint64_t batch = deliveries_.size();
   lock.unlock();
   if (simple_ != nullptr) {
@@ -142,25 +168,36 @@ const Delivery& SinkClient::await(const Delivery& delivery) {
   return delivery;
 }
 
-const Delivery& SinkClient::deliver(TestEvent::Plan plan) {
-  for (;; ++plan.attempt) {
-    plan.deadline = instance_.loop().in(instance_.loop().timeout() / 2);
+const Delivery& SinkClient::deliver(const TestEvent::Plan& plan) {
+  if (receiver_->used() && !stuck_) return insist(plan);
+  TestEvent::Plan once = plan;
+  once.deadline = nextDeadline();
+  const Delivery& delivery = await(begin(once));
+  stuck_ = delivery.reply == Reply::Again;
+  return delivery;
+}
+
+// The time for retries begins after the first attempt, unless that attempt has already reached its deadline.
+const Delivery& SinkClient::insist(TestEvent::Plan plan) {
+  Loop& loop = instance_.loop();
+  for (std::uint64_t end = 0;; ++plan.attempt) {
+    plan.deadline = nextDeadline();
     const Delivery& delivery = await(begin(plan));
-    if (delivery.reply != Reply::Again || !receiver_.used() || plan.attempt >= kMaxAttempts) return delivery;
-    instance_.loop().runFor(std::chrono::milliseconds(50) * (1 << plan.attempt));
+    const bool isLast = loop.now() >= (end != 0 ? end : plan.deadline);
+    stuck_ = delivery.reply == Reply::Again;
+    if (!stuck_ || isLast) return delivery;
+    if (end == 0) end = loop.in(loop.timeout() / 15);
+    loop.runFor(kRetryPause);
   }
 }
 
-std::uint64_t SinkClient::deliverBatch() {
-  const void* offered = simple_ != nullptr ? instance_.find(CK_SINK_BATCH) : nullptr;
-  if (offered == nullptr || offered == simple_) return 0;
-  const auto& table = instance_.table<ck_sink_batch_1>(CK_SINK_BATCH, sizeof(ck_sink_batch_1));
-  const std::uint32_t count = std::min(table.max_events(instance_.self()), 10U);
-  if (count < 2) return 0;
+std::vector<Delivery*> SinkClient::callBatch(const ck_sink_batch_1& table,
+                                             std::span<const TestEvent::Plan> plans) {
   std::vector<Delivery*> batch;
   std::vector<const ck_event*> events;
-  for (std::uint32_t i = 0; i < count; ++i) {
-    batch.push_back(&deliveries_.emplace_back(nextEvent()));
+  for (TestEvent::Plan plan : plans) {
+    plan.deadline = batch.empty() ? nextDeadline() : events.front()->deadline;
+    batch.push_back(&deliveries_.emplace_back(plan, nodeAddress_));
     events.push_back(batch.back()->event.abi());
   }
   threads_.emplace_back([this, &table, batch, events] {
@@ -168,11 +205,28 @@ std::uint64_t SinkClient::deliverBatch() {
     std::uint64_t done = 0;
     const InCall call("deliver");
     const ck_status status = table.deliver(instance_.self(), events.data(), events.size(), &done, &error);
-    for (Delivery* delivery : batch) respond(*delivery, replyOf(status), responseText(status, error));
+    for (std::size_t i = 0; i < batch.size(); ++i)
+      respond(*batch[i], i < done ? Reply::Done : replyOf(status), responseText(status, error));
   });
-  if (await(*batch.back()).reply != Reply::Done)
-    breach("the sink completed a batch with " + batch.back()->text);
-  return count;
+  await(*batch.back());
+  return batch;
+}
+
+void SinkClient::deliverBatch() {
+  const void* offered = simple_ != nullptr ? instance_.find(CK_SINK_BATCH) : nullptr;
+  if (offered == nullptr || offered == simple_) return;
+  const auto& table = instance_.table<ck_sink_batch_1>(CK_SINK_BATCH, sizeof(ck_sink_batch_1));
+  const std::uint32_t count = std::min(table.max_events(instance_.self()), 10U);
+  if (count < 2) return;
+  std::vector<TestEvent::Plan> plans(count);
+  std::ranges::generate(plans, [this] { return nextEvent(); });
+  for (std::span<const TestEvent::Plan> rest = plans; !rest.empty();) {
+    const std::vector<Delivery*> batch = callBatch(table, rest);
+    const auto done = static_cast<std::size_t>(std::ranges::count(batch, Reply::Done, &Delivery::reply));
+    if (done < batch.size() && (done == 0 || batch.back()->reply != Reply::Again))
+      return breach("the sink completed a batch with " + batch.back()->text);
+    rest = rest.subspan(done);
+  }
 }
 
 Delivery& SinkClient::named(const char* upcall, std::uint64_t batch, std::uint64_t seq) {

@@ -6,7 +6,9 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <mutex>
+#include <span>
 #include <string>
 #include <thread>
 #include <vector>
@@ -22,11 +24,11 @@ enum class Reply : std::uint8_t { None, Done, Again, Dropped, DeadLetter };
 
 // One attempt to deliver one event.
 struct Delivery {
-  explicit Delivery(const TestEvent::Plan& plan)
-      : seq(plan.seq), isUsual(plan.type == TestEvent::Plan().type), event(plan) {}
+  Delivery(const TestEvent::Plan& plan, const std::string& nodeAddress)
+      : seq(plan.seq), isUsual(plan.type == TestEvent::Plan().type), event(plan, nodeAddress) {}
 
   const std::uint64_t seq;
-  const bool isUsual;  // It is false for an event of an unknown type, which a sink may leave out.
+  const bool isUsual;  // It is false for an event of another type, which a sink may leave out.
   TestEvent event;
   std::atomic<bool> answered{false};
   Reply reply = Reply::None;  // [loop]
@@ -44,25 +46,39 @@ class SinkClient {
   ~SinkClient();
 
   static void checkTables(const Instance& instance);
-  Receiver& receiver() { return receiver_; }
+  Receiver& receiver() { return *receiver_; }
+  // Returns the receiver for a caller that looks at it after the sink has been destroyed.
+  std::shared_ptr<const Receiver> keepReceiver() const { return receiver_; }
+  // Returns whether the sink has asked for the address of its node.
+  bool readsNode() const;
   // Returns whether stop() can interrupt a delivery.
   bool canEndDelivery() const { return simple_ == nullptr || CK_HAS(simple_, cancel); }
 
-  // Delivers one event, and returns true if the sink acknowledges it without ever passing it on. Otherwise,
-  // the receiver must have every event that is acknowledged from now on.
-  bool filtersEvents();
+  // Delivers ordinary events until the sink acknowledges one, has given up three, or has asked for retries
+  // for a few seconds. Returns the last delivery.
+  const Delivery& deliverFirst();
+  // Returns whether the receiver gets this acknowledged event soon. If it does, it must have every event that
+  // is acknowledged from now on.
+  bool passesOn(const Delivery& acknowledged);
+  // Returns the sequence numbers of the ordinary events that the sink has acknowledged, in their order.
+  std::vector<std::uint64_t> acknowledged() const;
+  // Returns the plans of the events at which a sink reads the state, or none unless readsNode().
+  std::vector<TestEvent::Plan> stateEvents();
   // Returns the plan of an ordinary event with the next sequence number.
   TestEvent::Plan nextEvent();
   // Starts a delivery without waiting for it.
   const Delivery& begin(const TestEvent::Plan& plan);
   // Runs the loop until the delivery has a result. Fails the rule after the loop's timeout.
   const Delivery& await(const Delivery& delivery);
-  // Delivers the event, and repeats it while the sink asks for that, up to attempt 5. Returns the last
+  // Delivers the event as insist() does, but only once if the sink has no receiver, or if its previous event
+  // has used up its attempts. Returns the last delivery.
+  const Delivery& deliver(const TestEvent::Plan& plan);
+  // Delivers the event, and repeats it for a few seconds while the sink asks for that. Returns the last
   // delivery.
-  const Delivery& deliver(TestEvent::Plan plan);
-  // Delivers one batch of new events, and returns its size, or 0 if the sink takes no batches. Fails the rule
-  // unless the sink acknowledges it.
-  std::uint64_t deliverBatch();
+  const Delivery& insist(TestEvent::Plan plan);
+  // Delivers new events as a batch, if the sink takes batches, and repeats the rest while the sink makes
+  // progress. Fails the rule unless the sink acknowledges all of them.
+  void deliverBatch();
   // Calls the sink's `probe`, if it has one. An error fails the rule if the sink uses the receiver.
   void probe();
   // Stops the sink and ends the deliveries in progress, as a node does.
@@ -77,15 +93,20 @@ class SinkClient {
   Delivery& named(const char* upcall, std::uint64_t batch, std::uint64_t seq);
   void respond(Delivery& delivery, Reply reply, const std::string& text);  // [any]
   void callSimple(Delivery& delivery);
+  // Delivers the events in one call, and returns their deliveries once those have their results.
+  std::vector<Delivery*> callBatch(const ck_sink_batch_1& table, std::span<const TestEvent::Plan> plans);
+  std::uint64_t nextDeadline() const;
   void start();
   bool hasArrived(const Delivery& delivery) const;  // [any]
 
-  Receiver receiver_;
+  const std::shared_ptr<Receiver> receiver_;
+  const std::string nodeAddress_;
   std::mutex mutex_;
   std::deque<Delivery> deliveries_;  // Batch n is at index n - 1.
   std::vector<std::thread> threads_;
   std::uint64_t lastSeq_ = 0;
   bool stopped_ = false;
+  bool stuck_ = false;  // The sink has asked for a retry at the last attempt of its previous event.
   std::atomic<bool> mustArrive_{false};
   Instance instance_;
   const ck_sink_simple_1* simple_ = nullptr;  // Exactly one of these two tables is set.

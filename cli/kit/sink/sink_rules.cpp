@@ -1,7 +1,10 @@
 #include "cli/kit/sink/sink_rules.hpp"
 
+#include <algorithm>
 #include <chrono>
+#include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/kit/sink/sink_client.hpp"
@@ -11,10 +14,22 @@ namespace {
 
 using namespace std::chrono_literals;
 
+std::string noAcknowledgment(const Delivery& last) {
+  return "the sink acknowledged no event, and completed the last attempt with " + last.text;
+}
+
+// A rule that compares acknowledgments with the receiver can judge nothing without one.
+const Delivery& needAcknowledgment(SinkClient& sink) {
+  const Delivery& first = sink.deliverFirst();
+  if (first.reply != Reply::Done) conclude(Outcome::Unusable, noAcknowledgment(first));
+  return first;
+}
+
 void needServer(SinkClient& sink) {
   if (!sink.receiver().usesServer())
     skip("no option has {url}, so the kit cannot make the sink's receiver fail or wait");
-  if (sink.filtersEvents()) skip("the sink does not pass on the kit's events; see sink-delivers");
+  if (!sink.passesOn(needAcknowledgment(sink)))
+    skip("the sink does not pass on the kit's events; see sink-delivers");
 }
 
 void expectDone(const Delivery& delivery) {
@@ -44,27 +59,53 @@ void answers(Trial& trial) {
   trial.loop().runFor(50ms);  // A second result would arrive in this time.
 }
 
-void delivers(Trial& trial) {
-  SinkClient sink(trial);
-  if (!sink.receiver().used())
-    skip("no option has {file} or {url}, so the kit does not see where the events go");
-  if (sink.filtersEvents())
-    fail("the sink acknowledged event 1, and the receiver has not taken it; if the sink leaves out " +
-         TestEvent::Plan().type +
-         " on purpose, filter with the key 'events' of its section instead, or add --skip sink-delivers");
-  constexpr std::uint64_t singles = 20;
-  for (std::uint64_t i = 1; i < singles; ++i) expectDone(sink.deliver(sink.nextEvent()));
-  const std::uint64_t count = singles + sink.deliverBatch();
-  const std::string taken = sink.receiver().taken();
-  std::size_t last = 0;
-  for (std::uint64_t seq = 1; seq <= count; ++seq) {
+void expectInOrder(const std::vector<std::uint64_t>& acknowledged, const std::string& taken) {
+  std::size_t lastAt = 0;
+  std::uint64_t lastSeq = 0;
+  for (const std::uint64_t seq : acknowledged) {
     const std::size_t at = taken.find(TestEvent::subjectOf(seq));
-    if (at == std::string::npos)
+    if (at == std::string::npos) {
       breach("the receiver has lost event " + std::to_string(seq) + " after it was acknowledged");
-    if (at < last)
-      breach("the receiver has event " + std::to_string(seq) + " before event " + std::to_string(seq - 1));
-    if (at != std::string::npos) last = at;
+      continue;
+    }
+    if (at < lastAt)
+      breach("the receiver has event " + std::to_string(seq) + " before event " + std::to_string(lastSeq));
+    lastAt = at;
+    lastSeq = seq;
   }
+}
+
+// Judges a sink whose first acknowledged event has not arrived. One that holds events in a buffer, or loses
+// only some, shows a subject by the time it is destroyed. One that renders a state never does.
+[[noreturn]] void judgeUnseen(std::unique_ptr<SinkClient> sink, const std::string& takenAtStart) {
+  const std::vector<std::uint64_t> acknowledged = sink->acknowledged();
+  const bool readsNode = sink->readsNode();
+  const std::shared_ptr<const Receiver> receiver = sink->keepReceiver();
+  sink.reset();
+  const std::string taken = receiver->taken();
+  const std::string missing = "the sink acknowledged event " + std::to_string(acknowledged.front()) +
+                              ", and the receiver has not taken it";
+  if (std::ranges::any_of(acknowledged,
+                          [&](std::uint64_t seq) { return taken.contains(TestEvent::subjectOf(seq)); }))
+    fail(missing);
+  if (readsNode || taken != takenAtStart)
+    skip("the sink's output names no event, as when it renders a state, so the kit cannot look for losses");
+  fail(missing + "; if the sink leaves out " + TestEvent::Plan().type +
+       " on purpose, filter with the key 'events' of its section instead, or add --skip sink-delivers");
+}
+
+void delivers(Trial& trial) {
+  auto sink = std::make_unique<SinkClient>(trial);
+  if (!sink->receiver().used())
+    skip("no option has {file} or {url}, so the kit does not see where the events go");
+  const std::string takenAtStart = sink->receiver().taken();
+  const Delivery& first = needAcknowledgment(*sink);
+  if (first.seq != 1) breach("the sink gave up event 1, and its receiver takes every event");
+  const bool passesOn = sink->passesOn(first);
+  for (int i = 1; i < 20; ++i) expectDone(sink->deliver(sink->nextEvent()));
+  sink->deliverBatch();
+  if (!passesOn) judgeUnseen(std::move(sink), takenAtStart);
+  expectInOrder(sink->acknowledged(), sink->receiver().taken());
 }
 
 void oddEvents(Trial& trial) {
@@ -126,7 +167,11 @@ void slowReceiver(Trial& trial) {
 void endInDelivery(Trial& trial) {
   SinkClient sink(trial);
   if (!sink.canEndDelivery()) skip("the sink has no cancel");
-  sink.deliver(sink.nextEvent());  // If this event arrives, the next one must too.
+  // If this event arrives, the next one must too.
+  if (sink.receiver().used())
+    needAcknowledgment(sink);
+  else
+    sink.deliver(sink.nextEvent());
   TestEvent::Plan event = sink.nextEvent();
   event.deadline = 0;
   const Delivery& delivery =
@@ -140,6 +185,7 @@ void endInDelivery(Trial& trial) {
 void concurrent(Trial& trial) {
   if (!trial.has(CK_COMPONENT_CONCURRENT)) skip("the component is not CONCURRENT");
   SinkClient sink(trial);
+  if (sink.receiver().used()) needAcknowledgment(sink);
   for (int round = 0; round < 10; ++round) {
     std::vector<const Delivery*> deliveries;
     for (int i = 0; i < 4; ++i) deliveries.push_back(&sink.begin(sink.nextEvent()));
@@ -150,16 +196,12 @@ void concurrent(Trial& trial) {
 
 void acknowledges(Trial& trial) {
   SinkClient sink(trial);
-  bool acknowledged = false;
-  std::string last;
-  for (int i = 0; i < 3 && !acknowledged; ++i) {
-    const Delivery& delivery = sink.deliver(sink.nextEvent());
-    acknowledged = delivery.reply == Reply::Done;
-    last = delivery.text;
-  }
-  if (!acknowledged)
-    breach("the sink acknowledged none of 3 events, and completed the last with " + last +
-           "; its receiver must be up");
+  if (const Delivery& first = sink.deliverFirst(); first.reply != Reply::Done)
+    failAndBlock(noAcknowledgment(first));
+  for (const TestEvent::Plan& event : sink.stateEvents())
+    if (const Delivery& last = sink.insist(event); last.reply == Reply::Again)
+      failAndBlock("the sink did not acknowledge " + event.type + ", and completed the last attempt with " +
+                   last.text);
   sink.deliverBatch();
 }
 
@@ -167,7 +209,9 @@ constexpr Rule kSinkRules[] = {
     {401, "sink-answers", "Every event gets one result, and is not read past its end or after the result.",
      answers},
     {402, "sink-delivers",
-     "The receiver has each event when the sink acknowledges it, and has them in order.", delivers},
+     "The receiver has each event when the sink acknowledges it, and has them in order. For a database or "
+     "another file that is no log, use {dir}/NAME instead of {file}.",
+     delivers},
     {403, "sink-odd-events", "Events that are large, repeated or of an unknown type get a result, too.",
      oddEvents},
     {404, "sink-failing-receiver",
@@ -178,7 +222,10 @@ constexpr Rule kSinkRules[] = {
     {406, "sink-end", "cancel or stop ends a delivery that is in progress, and its event is not dropped.",
      endInDelivery},
     {407, "sink-concurrent", "A CONCURRENT sink delivers four events at once.", concurrent},
-    {408, "sink-acknowledges", "The sink acknowledges an ordinary event, and a batch if it takes batches.",
+    {408, "sink-acknowledges",
+     "The sink acknowledges an ordinary event, and a batch if it takes batches. If it reads its node, it "
+     "does "
+     "not keep retrying sink_start, gap or service_change.",
      acknowledges},
 };
 
@@ -188,6 +235,7 @@ class SinkSession final : public PluginSession {
 
   void work() override {
     for (int i = 0; i < 2; ++i) sink_.deliver(sink_.nextEvent());
+    for (const TestEvent::Plan& event : sink_.stateEvents()) sink_.deliver(event);
   }
   void beginWork() override { sink_.begin(sink_.nextEvent()); }
   void stop() override { sink_.stop(); }
@@ -205,7 +253,13 @@ std::shared_ptr<void> receiverFor(Trial& trial) { return std::make_shared<Receiv
 }  // namespace
 
 const Kind& sinkKind() {
-  static constexpr Kind kind{"sink", kSinkRules, SinkClient::checkTables, beginSink, receiverFor};
+  static constexpr Kind kind{.role = "sink",
+                             .rules = kSinkRules,
+                             .checkTables = SinkClient::checkTables,
+                             .begin = beginSink,
+                             .surroundings = receiverFor,
+                             .prerequisite = std::ranges::find(kSinkRules, &acknowledges, &Rule::run),
+                             .needsNode = true};
   return kind;
 }
 

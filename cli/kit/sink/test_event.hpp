@@ -18,12 +18,14 @@ class TestEvent {
     std::uint32_t attempt = 1;
     // The deadline is a time of the loop; 0 means none.
     std::uint64_t deadline = 0;
+    // The types sink_start, gap and service_change have their own fields, and others those of node_join.
     std::string type = "node_join";
     std::string note = {};  // If it is not empty, it becomes an extra field of the JSON.
   };
 
-  // Throws std::system_error if the memory cannot be mapped.
-  explicit TestEvent(const Plan& plan);
+  // Every address in the event is `nodeAddress`, a HOST:PORT. Throws std::system_error if the memory cannot
+  // be mapped.
+  TestEvent(const Plan& plan, const std::string& nodeAddress);
   ~TestEvent();
   TestEvent(const TestEvent&) = delete;
   TestEvent& operator=(const TestEvent&) = delete;
@@ -31,7 +33,7 @@ class TestEvent {
   const ck_event* abi() const { return abi_; }
   void revoke();  // Makes the whole event unreadable. [any]
 
-  // Returns the event's subject. It is also in the JSON, so the receiver recognizes an event by it.
+  // Returns the subject of an ordinary event. It is also in the JSON, so the receiver recognizes the event.
   static std::string subjectOf(std::uint64_t seq);
 
  private:

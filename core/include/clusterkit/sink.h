@@ -20,8 +20,8 @@ extern "C" {
 #define CK_SINK_SIMPLE_KIND "clusterkit.sink.simple/1"
 #define CK_SINK_HOST "clusterkit.sink.host/1"
 
-/* A sink reads these names with ck_config.str, without declaring them. They are null in older hosts, and in
- * `clusterkit check-plugin`. */
+/* A sink reads these names with ck_config.str, without declaring them. They are null in older hosts. A sink
+ * that reads the state from its node does so on sink_start and gap. An event may name what is gone by now. */
 #define CK_SINK_NODE_ID "node.id"
 #define CK_SINK_NODE_ADDRESS "node.address" /* the node's HTTP API: HOST:PORT, or https://HOST:PORT */
 #define CK_SINK_SCOPE "sink.scope"          /* "every" or "leader" */

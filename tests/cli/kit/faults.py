@@ -107,7 +107,7 @@ SINKS = [
     Fault("sink-end", SIMPLE_SINK, "ignores-cancel", "waited 5s for deliver to return", SOON),
     Fault("sink-end", SIMPLE_SINK, "gives-up-at-the-end", "interrupted with CK_IO"),
     Fault("sink-end", SINK, "ignores-cancel", "waited 5s for the token of stop", SOON),
-    Fault("sink-acknowledges", SIMPLE_SINK, "rejects-everything", "acknowledged none of 3 events"),
+    Fault("sink-acknowledges", SIMPLE_SINK, "rejects-everything", "acknowledged no event, .* with CK_INVALID"),
     Fault("sink-concurrent", SIMPLE_SINK, "not-thread-safe", "with CK_INTERNAL, and its receiver takes every event"),
 ]
 

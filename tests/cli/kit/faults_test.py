@@ -140,6 +140,9 @@ class Sinks(Case):
         self.assertEqual([name for name, rule in rules.items() if rule["result"] == "failed"], ["sink-delivers"])
         self.assertIn("--skip sink-delivers", rules["sink-delivers"]["reason"])
 
+    def test_a_batch_may_end_early_with_progress(self) -> None:
+        self.assertIn("passed   402", SIMPLE_SINK.run("takes-part-of-a-batch", "--rule", "sink-delivers").stdout)
+
     def test_both_interfaces_pass_without_a_fault(self) -> None:
         self.assertEqual(self.skipped_by(SIMPLE_SINK), {"deterministic-imports"})
         self.assertEqual(self.skipped_by(SINK), {"deterministic-imports", "sink-concurrent"})

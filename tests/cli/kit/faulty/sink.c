@@ -35,6 +35,19 @@ static void cancel(void* self) {
   if (!fault("ignores-cancel")) inner->cancel(self);
 }
 
+static uint32_t max_events(void* self) {
+  (void)self;
+  return 4;
+}
+
+/* This is no fault: sink.h allows a batch to end early with progress. */
+static ck_status deliver_first(void* self, const ck_event* const* events, uint64_t count, uint64_t* done,
+                               ck_error* error) {
+  const ck_status status = deliver(self, events[0], error);
+  *done = status == CK_OK ? 1 : 0;
+  return status == CK_OK && count > 1 ? CK_AGAIN : status;
+}
+
 /* One event on its way. */
 struct job {
   void* self;
@@ -102,6 +115,8 @@ static void stop(void* self, uint64_t deadline, ck_token token) {
 static const void* wrap_table(void* self, const char* id) {
   static const ck_sink_simple_1 simple = {sizeof simple, 0, deliver, cancel};
   static const ck_sink_1 later = {sizeof later, 0, start, deliver_later, start, stop};
+  static const ck_sink_batch_1 batch = {sizeof batch, 0, max_events, deliver_first};
+  if (fault("takes-part-of-a-batch") && strcmp(id, CK_SINK_BATCH) == 0) return &batch;
   if (strcmp(id, KIND) != 0) return NULL;
   if (inner == NULL) inner = base->iface(self, CK_SINK_SIMPLE_KIND);
   return strcmp(id, CK_SINK_KIND) == 0 ? (const void*)&later : (const void*)&simple;
