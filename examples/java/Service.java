@@ -233,9 +233,11 @@ public class Service {
     // The timeout covers everything from the name lookup to the end of the response.
     static Response send(String method, String link, Map<String, String> headers, String body, int seconds)
         throws Exception {
+      if (!link.matches("https?://(\\[.+]|[^:/]+)(:\\d+)?/.*")) {
+        throw new IOException("expected HOST:PORT or [IPV6]:PORT, optionally after http:// or https://");
+      }
       URL url = URI.create(link).toURL();
       String host = url.getHost().replaceAll("^\\[|]$", "");
-      if (host.isEmpty()) throw new MalformedURLException("no host in " + link);
       int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
       var request = new StringBuilder(method + " " + url.getFile() + " HTTP/1.1\r\n");
       headers.forEach((name, value) -> request.append(name + ": " + value + "\r\n"));

@@ -65,7 +65,7 @@ if(NODEJS AND JAVA AND JAVAC)
   add_test(NAME examples_nodejs_java
     COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/services_test.py ${CMAKE_BINARY_DIR} ${NODEJS} ${JAVA})
   add_test(NAME examples_nodejs_java_reach COMMAND ${CMAKE_SOURCE_DIR}/tests/machines/isolate ${CMAKE_BINARY_DIR}
-    tests/examples/reach_test.py ${NODEJS} ${JAVA} ${JAVAC})
+    ${CMAKE_CURRENT_SOURCE_DIR}/reach_test.py ${NODEJS} ${JAVA} ${JAVAC})
   set_tests_properties(examples_nodejs_java examples_nodejs_java_reach PROPERTIES LABELS e2e TIMEOUT 480 SKIP_RETURN_CODE 77)
 else()
   clusterkit_leave_out("the test of examples/nodejs and examples/java" "Node.js 26 and a JDK")

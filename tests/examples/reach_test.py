@@ -140,6 +140,7 @@ class Reach(unittest.TestCase):
                                      ("https://other-name:6000", True, "altnames|No subject alternative"),
                                      ("https://other_name:6000", True, "altnames|not valid for other_name"),
                                      ("https://shop_clusterkit:6000", False, "certificate|certification path"),
+                                     ("ftp://localhost:6000", True, "expected HOST:PORT"),
                                      ("localhost:6001", True, "ECONNREFUSED|Connection refused")):
             with self.subTest(node):
                 self.assertEqual([program.wait(30) for program in self.start(node, trusts)], [1, 1])
