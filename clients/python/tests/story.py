@@ -18,6 +18,10 @@ TIMEOUT = 10.0  # seconds, for what should take none
 
 
 class Story(unittest.TestCase):
+    def run(self, result: Any = None) -> Any:
+        with mock.patch("clusterkit.aio.job.schedulers"):  # Its late log lines would reach a later test.
+            return super().run(result)
+
     def node(self, responses: Answers, tls: ssl.SSLContext | None = None) -> FakeNode:
         node = FakeNode(responses, tls)
         self.addCleanup(node.stop)

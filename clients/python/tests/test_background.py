@@ -133,7 +133,7 @@ class BlockingTest(BackgroundStory):
             raise RuntimeError("the callback is broken")
 
         cluster = self.client(self.node(Locks()).address)
-        reported = self.enterContext(mock.patch("threading.excepthook"))
+        reported = self.enterContext(mock.patch("clusterkit.session._log")).exception
         for _ in range(40):
             cluster.ephemeral_session(ttl=TTL, on_lost=on_lost)
         self.assertLess(len(self.threads()), 5)

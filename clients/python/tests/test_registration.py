@@ -19,7 +19,7 @@ CLUSTER, RESTORED = "000000aa00000001", "000000aa00010002"
 class RegistrationStory(Story):
     def setUp(self) -> None:
         self.has_instance = self.is_down = False
-        self.cluster = CLUSTER
+        self.cluster, self.node_id = CLUSTER, "n1"
         self.before_put = lambda: True  # False drops the response.
         self.fake = self.node(self.respond)
 
@@ -32,7 +32,7 @@ class RegistrationStory(Story):
             return refusal(404, "not_found")
         if asked.method != "POST":
             self.has_instance = asked.method == "PUT"
-        return Reply({"node": "n1"}, headers={"X-ClusterKit-Cluster": self.cluster})
+        return Reply({"node": self.node_id}, headers={"X-ClusterKit-Cluster": self.cluster})
 
     def sent(self, method: str) -> list[Asked]:
         return [asked for asked in self.fake.asked if asked.method == method]
@@ -74,6 +74,20 @@ class RegistrationTest(RegistrationStory):
     def test_the_check_names_the_address_and_the_port(self) -> None:
         self.register(ttl=60, address="x" + "é" * 60, port=80)
         self.assertEqual(self.fake.asked[-1].query["check"], f"heartbeat:a@x{'é' * 49}:80")
+
+    def test_cuts_a_note_so_that_nginx_accepts_the_request_line(self) -> None:
+        wide = "é" * 64
+        asks = self.enterContext(mock.patch("clusterkit.nodes.exchange", wraps=clusterkit.nodes.exchange))
+        self.node_id, cases = wide, [("web", "é", 1024), ("web", '{"', 2048), (wide, "😀", 480)]
+        for name, text, kept in cases:
+            note = text * 9000
+            with self.services().register(name, address=wide, health=lambda: (True, note)):
+                self.services().report(name, "passing", note)
+            for report in self.sent("POST")[-2:]:
+                self.assertTrue(note.startswith(report.query["note"]))
+                self.assertGreaterEqual(len(report.query["note"]), kept)
+                self.assertLessEqual(len(report.query["note"].encode()), 2048)
+        self.assertLessEqual(max(len(call.args[0].request.target) for call in asks.call_args_list), 7680)
 
     def test_reports_a_bool_with_a_note(self) -> None:
         for result, route, note in (

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import math
+import queue
 import threading
 from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
-from queue import Empty, SimpleQueue
 from typing import TypeVar
 
 from clusterkit.access import Access
+from clusterkit.background.duty import Duty, Followed
 from clusterkit.background.scheduler import Scheduler, schedulers
 from clusterkit.clock import lease_clock
 from clusterkit.connections import Connections
@@ -22,7 +23,6 @@ from clusterkit.plans import (
     Background,
     Call,
     Flag,
-    Followed,
     Pause,
     Plan,
     ReadToken,
@@ -41,8 +41,8 @@ _CLEANUP_WAIT = 3.0  # A closing client waits at most this many seconds for its 
 
 def wait_for(signal: Signal, is_met: Callable[[], bool], seconds: float | None) -> None:
     """Runs an Until step. Unlike an Event, it can be woken by a signal handler of the same thread."""
-    woken: SimpleQueue[None] = SimpleQueue()
-    with signal.listening(partial(woken.put, None)), suppress(Empty):
+    woken: queue.SimpleQueue[None] = queue.SimpleQueue()
+    with signal.listening(partial(woken.put, None)), suppress(queue.Empty):
         if not is_met():
             woken.get(timeout=None if seconds is None else max(seconds, 0))
 
@@ -94,21 +94,21 @@ class Calls:
             contenders.pop(ended, None)
             ended.set()
 
-    def spawn(self, plan: Plan[None], name: str, is_urgent: bool = False) -> Background:
+    def spawn(self, plan: Plan[None], name: str, duty: Duty, is_urgent: bool = False) -> Background:
         """Runs a plan on daemon threads, which do not keep the process from exiting."""
         scheduler, alarm = schedulers.get(), Flag()
         take = partial(self._take_in_background, scheduler, alarm)
-        job = scheduler.start(name, lambda wake: intercept(plan, partial(take, wake)), is_urgent)
+        job = scheduler.start(name, lambda wake: intercept(duty.guard(plan), partial(take, wake)), is_urgent)
         return Background(alarm.set, alarm.set, lambda: scheduler.process.is_current and not job.has_ended)
 
     def follow(self, followed: Followed) -> None:
-        """Reads a map and starts the thread that updates it, once in each process."""
+        """Reads a map and starts the thread that updates it, once in each process and again after a stop."""
         followers = self._followers.get()
         follower = followers.get(followed) or followers.setdefault(followed, _Follower())
         with follower.lock:
-            if follower.thread is None:
+            if follower.thread is None or followed.has_stopped:
                 self.run(followed.read())
-                keep_up = partial(self.run, followed.keep_up())
+                keep_up = partial(self.run, followed.guard(followed.keep_up()))
                 thread = threading.Thread(target=keep_up, name="clusterkit-events", daemon=True)
                 thread.start()
                 follower.thread = thread
@@ -144,8 +144,8 @@ class Calls:
                 self._connections.pause(seconds)
             case Sleep():
                 raise AssertionError("only a background plan may sleep")
-            case Start(plan, name):
-                return self.spawn(plan, name, is_urgent=True).wake
+            case Start(plan, name, duty):
+                return self.spawn(plan, name, duty, is_urgent=True).wake
             case AfterClose(plan):
                 calls = Calls(self.access)
                 try:

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import concurrent.futures
 import http.client
-import select
-import socket
-import ssl
 import threading
 import time
 from collections import defaultdict
@@ -18,7 +15,7 @@ from clusterkit.addresses import Address
 from clusterkit.forks import PerProcess, close_inherited, disown_at_fork
 from clusterkit.helper_threads import Places, Resolver
 from clusterkit.messages import Answer, NoAnswer, Request, authorization, decoded
-from clusterkit.timed_socket import TimedSocket
+from clusterkit.timed_socket import TimedSocket, is_open
 
 CONNECT_TIMEOUT = 2.0  # Seconds. It applies to the name lookup, to each IP address, and to the TLS handshake.
 LOOKUP_TIMED_OUT = "the name lookup timed out"
@@ -144,28 +141,19 @@ class Connections:
                 connection.discard()
 
 
-def is_open(idle: socket.socket | None) -> bool:
-    """Whether the node has kept it open: then there is nothing to read, not even an end."""
-    if idle is None or idle.fileno() < 0:
-        return False
-    waiting = select.poll()
-    waiting.register(idle, select.POLLIN)
-    return not waiting.poll(0)
-
-
 def _exchange(
     connection: TimedSocket, address: Address, request: Request, headers: dict[str, str], body_timeout: float
 ) -> tuple[Answer, bool]:
     """Returns the response, and whether another request may follow."""
     client, is_sent = HTTPConnection(address.host, address.port), True
     client.sock = connection
-    client.default_port = 443 if isinstance(connection.raw, ssl.SSLSocket) else 80  # `Host` omits this port.
+    client.default_port = 443 if connection.is_secured else 80  # `Host` omits this port.
     try:
         client.putrequest(request.method, address.path + request.target, skip_accept_encoding=True)
         for name, value in (request.length_header() | headers).items():
             client.putheader(name, value)
         client.endheaders(request.body)
-    except (BrokenPipeError, ConnectionResetError, ssl.SSLError):
+    except (BrokenPipeError, ConnectionResetError):
         is_sent = False  # A node may respond before it has read a body that is too large.
     with client.getresponse() as response:
         connection.deadline += body_timeout

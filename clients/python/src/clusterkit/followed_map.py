@@ -8,6 +8,7 @@ import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from clusterkit.background.duty import Followed
 from clusterkit.clock import lease_clock
 from clusterkit.cluster_map import ClusterMap, Node, Owners, node_of
 from clusterkit.errors import Closed, ClusterKitError, Forked
@@ -115,10 +116,11 @@ def _is_older(received: ClusterMap, known: ClusterMap | None) -> bool:
     return known is not None and known.is_newer_than(received) and not received.is_newer_than(known)
 
 
-class FollowedMap:
+class FollowedMap(Followed):
     """The partition map of one client. After read(), any thread may use it and run catch_up()."""
 
     def __init__(self, nodes: Nodes, age: MapAge) -> None:
+        super().__init__("the partition map")
         self._nodes, self.age, self.lease = nodes, age, PrimaryLease()
         self.changed = Signal()  # It is notified of each response that was applied.
         self._position = Position()
@@ -149,6 +151,7 @@ class FollowedMap:
             yield Pause(MIN_WAIT)
         if is_short or self.age.is_stale:
             yield from self.catch_up()
+        self.problem = None
 
     def catch_up(self, at_least: int = 0, timeout: float | None = None) -> Plan[bool]:
         """Reads the map as of a log index. A poll would return only when the map itself changes."""
@@ -156,8 +159,13 @@ class FollowedMap:
         return _take_and_confirm(read_map(self._nodes, since, at_least, timeout), since, self._take, self.age)
 
     def keep_up(self) -> Plan[None]:
-        polls = keep_up(self._nodes, lambda: self._position, self._take, self.age, self.lease)
+        polls = keep_up(self._nodes, lambda: self._position, self._take_polled, self.age, self.lease)
         return self.age.report_during(polls)
+
+    def _take_polled(self, since: Position, response: Answer, sent_at: float) -> Plan[bool]:
+        if is_taken := (yield from self._take(since, response, sent_at)):
+            self.problem = None
+        return is_taken
 
     def _is_local(self, node: Node) -> bool:
         """Every node counts as local until the one at the first address has responded."""

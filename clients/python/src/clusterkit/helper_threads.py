@@ -91,5 +91,6 @@ class Resolver:
 
 
 def _places_of(address: Address, flags: int) -> Places:
-    found = socket.getaddrinfo(address.host, address.port, type=socket.SOCK_STREAM, flags=flags)
+    # The type is positional, because eventlet has another name for that parameter.
+    found = socket.getaddrinfo(address.host, address.port, socket.AF_UNSPEC, socket.SOCK_STREAM, flags=flags)
     return [(family, place) for family, _, _, _, place in found]

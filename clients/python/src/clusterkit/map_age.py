@@ -7,6 +7,7 @@ import math
 from collections.abc import Callable
 from functools import partial
 
+from clusterkit.background.duty import Duty
 from clusterkit.clock import lease_clock
 from clusterkit.errors import Closed, Forked
 from clusterkit.messages import Answer
@@ -78,7 +79,9 @@ class MapAge:
         if self.on_stale is None:
             return (yield from polls)
         is_followed = True
-        wake = yield Start(self._report(self.on_stale, lambda: is_followed), "clusterkit-stale")
+        report = partial(self._report, self.on_stale, lambda: is_followed)
+        duty = Duty("the calls of on_stale", lambda: is_followed, resume=report)
+        wake = yield Start(report(), "clusterkit-stale", duty)
         try:
             yield from polls
         finally:
@@ -92,7 +95,9 @@ class MapAge:
                 self._reported_stale = not self._reported_stale
                 try:
                     yield Call(partial(on_stale, self._reported_stale))
-                except Exception:
+                except GeneratorExit:
+                    raise
+                except BaseException:  # SystemExit would end only this thread.
                     _log.exception("on_stale has failed")
             try:
                 if self._reported_stale:

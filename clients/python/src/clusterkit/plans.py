@@ -9,11 +9,14 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any, Protocol, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
 
 from clusterkit.addresses import Address
 from clusterkit.forks import PerProcess
 from clusterkit.messages import Request
+
+if TYPE_CHECKING:
+    from clusterkit.background.duty import Duty
 
 T = TypeVar("T")
 Y = TypeVar("Y")
@@ -56,6 +59,7 @@ class Start:
 
     plan: Plan[None]
     name: str
+    duty: Duty
 
 
 @dataclass(frozen=True)
@@ -165,14 +169,4 @@ class Background:
     is_running: Callable[[], bool]
 
 
-Spawn: TypeAlias = Callable[[Plan[None], str], Background]
-
-
-class Followed(Protocol):
-    """A map that each process reads once, and then keeps up to date."""
-
-    def read(self) -> Plan[None]:
-        """Reads the map, or raises ClusterKitError."""
-
-    def keep_up(self) -> Plan[None]:
-        """Applies the map's changes until the client is closed."""
+Spawn: TypeAlias = Callable[[Plan[None], str, "Duty"], Background]

@@ -8,6 +8,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Callable
 
+from clusterkit.background.duty import Duty
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.plans import AfterClose, Pause, Plan, Start
 from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE
@@ -77,7 +78,8 @@ class Release:
 
     def in_background(self) -> Plan[None]:
         """Starts a plan that retries until the cluster has decided, or until the client is closed."""
-        yield Start(self._retry(), "clusterkit-release")
+        duty = Duty(f"the attempts to give up the session {self._session.id}", resume=self._retry)
+        yield Start(self._retry(), "clusterkit-release", duty)
 
     def _retry(self) -> Plan[None]:
         while True:

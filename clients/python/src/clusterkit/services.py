@@ -119,8 +119,8 @@ class Services(WithOptions):
     def report(self, name: str, status: Status = "passing", note: str = "", *, id: str | None = None) -> None:
         """Reports a status to the only TTL check of an instance, with `note` as the check's output.
 
-        It raises ValueError for an unknown status, and ClusterKitError if the request fails. The code
-        `not_found` means that the instance must be registered again.
+        At most 2 KiB of the note are sent. It raises ValueError for an unknown status, and ClusterKitError if
+        the request fails. The code `not_found` means that the instance must be registered again.
         """
         self._calls.run(self._plans.report(name, status, note, id))
 

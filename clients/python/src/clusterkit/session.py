@@ -9,6 +9,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Literal
 
+from clusterkit.background.duty import Duty
 from clusterkit.clock import lease_clock
 from clusterkit.errors import ClusterKitError
 from clusterkit.forks import Process
@@ -20,6 +21,7 @@ from clusterkit.retrying import SHORT_PAUSE
 _log = logging.getLogger("clusterkit")
 
 CLEANUP_TIMEOUT = 1.0  # A call waits this many seconds for a cleanup.
+_RELEASE_WAIT = 0.05  # A holder that is cancelled with its renewals has this many seconds to release.
 
 Purpose = Literal["lock", "election", "keys"]
 
@@ -34,16 +36,18 @@ class Session:
     """A session that a background plan renews after a third of its TTL.
 
     It is lost if no renewal has succeeded after two thirds of the TTL. A second plan calls `on_lost`, so that
-    a request which hangs does not delay the call.
+    a request which hangs does not delay the call. It is also lost if one of the two plans is stopped.
     """
 
     def __init__(
-        self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None, purpose: Purpose
+        self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None, purpose: Purpose, key: str = ""
     ) -> None:
         self.id, self.process = "", Process()
         self.may_hold = False  # A request for the lock has succeeded, or has had no response.
         self.may_wait = False  # A request that waits for the lock has had no final response.
         self._nodes, self._ttl, self._on_lost, self._purpose = nodes, ttl, on_lost, purpose
+        what = f"the renewals of the {purpose} {key!r}" if key else "the renewals of an ephemeral session"
+        self._duty = Duty(what, lambda: not self._is_ending, wind_up=self._wind_up)
         self._mutex = threading.Lock()  # It orders an acquisition and the loss.
         self.lock_index = 0  # This is the fencing token of the lock that the program was given.
         self._lost = False
@@ -59,8 +63,8 @@ class Session:
         response = yield from self._nodes.change("POST", "/v1/sessions", body, JSON, timeout, SHORT_PAUSE)
         self.id = str(response.json()["id"])
         if self._on_lost is not None:
-            self._wakers.append((yield Start(self._report_loss(self._on_lost), "clusterkit-loss")))
-        self._wakers.append((yield Start(self._keep(), "clusterkit-lock")))
+            self._wakers.append((yield Start(self._await_loss(), "clusterkit-loss", self._duty)))
+        self._wakers.append((yield Start(self._keep(), "clusterkit-lock", self._duty)))
 
     def hold(self, lock_index: int) -> bool:
         """Records an acquisition for the program. Returns False instead if the session is lost."""
@@ -113,15 +117,32 @@ class Session:
         for wake in self._wakers:
             wake()
 
-    def _report_loss(self, on_lost: Callable[[], object]) -> Plan[None]:
+    def _await_loss(self) -> Plan[None]:
         with suppress(ClusterKitError):  # The client is closed, or this is the child of a fork.
             while self.is_alive:
                 yield Sleep(self._lost_at())
-        if self.process.is_current:
-            with self._mutex:
-                self._lost, held = True, self.lock_index != 0 or self._purpose == "keys"
-            if held and not self._is_ending:
+        yield from self._report_loss()
+
+    def _wind_up(self) -> Plan[None]:
+        if self.is_alive:
+            with suppress(ClusterKitError):
+                yield Sleep(lease_clock() + _RELEASE_WAIT)
+        yield from self._report_loss()
+
+    def _report_loss(self) -> Plan[None]:
+        if not self.process.is_current:
+            return
+        with self._mutex:
+            self._lost, held = True, self.lock_index != 0 or self._purpose == "keys"
+            on_lost, self._on_lost = self._on_lost, None
+        self._wake()
+        if on_lost is not None and held and not self._is_ending:
+            try:
                 yield Call(on_lost)
+            except GeneratorExit:
+                raise
+            except BaseException:  # SystemExit would end only this thread.
+                _log.exception("on_lost has failed")
 
     def _keep(self) -> Plan[None]:
         try:
@@ -130,8 +151,7 @@ class Session:
         except ClusterKitError as error:  # on_lost reports the loss, but has no cause.
             if error.code in ("unauthorized", "forbidden") and not self._is_ending:
                 _log.warning("the session %s was not renewed: %s", self.id, error)
-        finally:
-            self._lost = True
+        self._lost = True
         if self.process.is_current:
             self._wake()
 

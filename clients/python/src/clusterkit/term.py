@@ -237,7 +237,7 @@ class Term:
         for _ in range(2):
             if release := self._take_release():
                 yield from release.in_background()
-            session = Session(self._nodes, self._options.ttl, self._on_lost, self._purpose)
+            session = Session(self._nodes, self._options.ttl, self._on_lost, self._purpose, self._options.key)
             yield from session.create(self._options.name, self._timeout_until(last))
             self._session, self._unreleased = session, [session]
             if not session.is_renewal_due:

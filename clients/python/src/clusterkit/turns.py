@@ -25,15 +25,17 @@ class _Turn:
     def __init__(self, calls: Calls) -> None:
         self._calls, self._mutex, self._changed = calls, threading.RLock(), Signal()
         self._count = 0
-        self.owner: threading.Thread | None = None
+        self._owner: object = None
+        # An ID may be reused, and under eventlet several green threads share one current_thread().
+        self._threads = threading.local()
 
     def take(self, deadline: float) -> bool:
         """Returns False if another thread keeps the turn until the deadline. Raises Closed."""
-        thread = threading.current_thread()
+        thread = self._caller()
         while True:
             with self._mutex:
-                if self._count == 0 or self.owner is thread:
-                    self.owner, self._count = thread, self._count + 1
+                if self._count == 0 or self._owner is thread:
+                    self._owner, self._count = thread, self._count + 1
                     return True
             if (left := deadline - time.monotonic()) <= 0:
                 return False
@@ -46,6 +48,15 @@ class _Turn:
         with self._mutex:
             self._count -= 1
         self._changed.notify()
+
+    def take_over(self) -> None:
+        """Makes the calling thread the owner of a turn that is taken."""
+        self._owner = self._caller()
+
+    def _caller(self) -> object:
+        if not hasattr(self._threads, "identity"):
+            self._threads.identity = object()
+        return self._threads.identity
 
     def _is_free_or_closed(self) -> bool:
         return self._count == 0 or self._calls.closed
@@ -111,7 +122,7 @@ class Turns:
         try:
             if is_outermost:
                 if was_entered:  # The entering thread may be another one, which must wait for this release.
-                    state.block.owner = threading.current_thread()
+                    state.block.take_over()
                 release()
         finally:
             if was_entered:

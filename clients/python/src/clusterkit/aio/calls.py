@@ -4,30 +4,28 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-import logging
 import math
-from collections import defaultdict
-from collections.abc import Callable, Coroutine
-from functools import partial
+import weakref
+from collections.abc import Coroutine
 from typing import Any, TypeVar
 
 from clusterkit.access import Access
-from clusterkit.aio.connections import Connections
-from clusterkit.aio.timer import Timer, resolve
-from clusterkit.clock import lease_clock
+from clusterkit.aio.job import Job, Run
+from clusterkit.aio.on_loop import OnLoop
+from clusterkit.aio.tasks import Task, wait_until
+from clusterkit.aio.timer import resolve
+from clusterkit.background.duty import Duty, Followed
 from clusterkit.errors import Closed
-from clusterkit.forks import Process
+from clusterkit.forks import PerProcess
 from clusterkit.plans import (
     AfterClose,
     Ask,
     Background,
     Call,
     Flag,
-    Followed,
     Pause,
     Plan,
     ReadToken,
-    Signal,
     Sleep,
     Start,
     Step,
@@ -35,58 +33,6 @@ from clusterkit.plans import (
 )
 
 T = TypeVar("T")
-
-_log = logging.getLogger("clusterkit")
-
-
-async def wait_for(event: asyncio.Event, timeout: float | None) -> bool:
-    """Waits for an event, and returns False after the timeout.
-
-    Unlike asyncio.timeout() of Python 3.11.2, it works after a cancellation.
-    """
-    if not event.is_set():
-        waiting = asyncio.create_task(event.wait())
-        try:
-            await asyncio.wait([waiting], timeout=timeout)
-        finally:
-            waiting.cancel()
-    return event.is_set()
-
-
-class _OnLoop:
-    """The state that belongs to one event loop of one process."""
-
-    def __init__(self, access: Access) -> None:
-        self.loop, self.process = asyncio.get_running_loop(), Process()
-        self.connections = Connections(access)
-        self.closing, self.timer = Signal(), Timer()
-        self.contenders: set[asyncio.Future[None]] = set()
-        self.tasks: set[asyncio.Task[None]] = set()
-        self.first_reads: defaultdict[Followed, asyncio.Lock] = defaultdict(asyncio.Lock)
-        self.followers: dict[Followed, asyncio.Task[None]] = {}
-
-    async def wait(self, signal: Signal, is_met: Callable[[], bool], seconds: float | None) -> None:
-        """Runs an Until step."""
-        if not is_met():
-            woken = self.loop.create_future()
-            limit = None if seconds is None else self.loop.call_later(seconds, resolve, woken)
-            try:
-                with signal.listening(partial(resolve, woken)):
-                    await woken
-            finally:
-                if limit is not None:
-                    limit.cancel()
-
-    async def sleep(self, alarm: Flag, until: float) -> None:
-        """Runs a Sleep step."""
-        if not alarm.is_set() and lease_clock() < until:
-            woken = self.loop.create_future()
-            self.timer.add(woken, until)
-            try:
-                with alarm.listening(partial(resolve, woken)):
-                    await woken
-            finally:
-                self.timer.remove(woken)
 
 
 class Calls:
@@ -97,7 +43,16 @@ class Calls:
 
     def __init__(self, access: Access) -> None:
         self.access, self.closed = access, False
-        self._last: _OnLoop | None = None
+        self._last: OnLoop | None = None
+        self._family = weakref.WeakSet([self])
+        self._jobs: PerProcess[set[Job]] = PerProcess(set)
+        self._followers: dict[Followed, Job] = {}
+
+    def belong_to(self, other: Calls) -> Calls:
+        """Makes a use of either on a new event loop continue the background work of both. Returns self."""
+        self._family = other._family
+        self._family.add(self)
+        return self
 
     @property
     def is_in_task(self) -> bool:
@@ -127,6 +82,19 @@ class Calls:
             returned: T = end.value
             return returned
 
+    async def run_and_close(self, plan: Plan[None], timeout: float) -> None:
+        """Runs a plan and then close(), unless that has happened already or the loop is closed first."""
+        is_discarded = self.closed
+        try:
+            if not self.closed:
+                await self.run(plan)
+        except GeneratorExit:
+            is_discarded = True
+            raise
+        finally:
+            if not is_discarded:
+                await self.close(timeout)
+
     async def contend(self, plan: Plan[T]) -> T:
         """Runs a plan that waits for a lock. close() waits for it, because it may have to release that."""
         here = self._here()
@@ -137,64 +105,83 @@ class Calls:
             here.contenders.discard(ended)
             resolve(ended)
 
-    def start(self, work: Coroutine[Any, Any, None], name: str) -> asyncio.Task[None]:
-        """Returns a task for `work`, which begins only after this call has returned.
+    def start(self, work: Coroutine[Any, Any, None], name: str) -> Task[None]:
+        """Returns a task for `work`, which begins only after this call has returned."""
+        return self._here().keep(Task(work, name=name))
 
-        create_task() would begin it at once on a loop with asyncio.eager_task_factory.
-        """
-        tasks, task = self._here().tasks, asyncio.Task(work, name=name)
-        tasks.add(task)
-        task.add_done_callback(tasks.discard)
-        task.add_done_callback(_log_failure)
-        return task
+    def start_job(self, plan: Plan[None], name: str, duty: Duty, run: Run | None = None) -> Job:
+        """Runs a plan in the background, with `run` in the place of run()."""
+        here, job = self._here(), Job(name, duty, run or self.run, self._jobs.get())
+        job.start(here, plan)
+        return job
 
-    def spawn(self, plan: Plan[None], name: str) -> Background:
+    def spawn(self, plan: Plan[None], name: str, duty: Duty) -> Background:
         """Runs a plan in a task of the running event loop."""
-        alarm = Flag()
-        task = self.start(self.run(plan, alarm), name)
-
-        def is_running() -> bool:
-            return not task.done() and not task.get_loop().is_closed()
-
-        def stop() -> None:
-            if is_running():
-                alarm.set()
-                if task is not asyncio.current_task():  # A callback may stop its own plan.
-                    task.cancel()
-
-        return Background(alarm.set, stop, is_running)
+        job = self.start_job(plan, name, duty)
+        return Background(job.alarm.set, job.stop, job.is_running)
 
     async def follow(self, followed: Followed) -> None:
-        """Reads a map and starts the task that updates it, once on each event loop."""
-        here = self._here()
-        async with here.first_reads[followed]:
-            follower = here.followers.get(followed)
-            if follower is None or (follower.done() and not self.closed):  # The program cancelled all tasks.
-                await self.run(followed.read())
-                here.followers[followed] = self.start(self.run(followed.keep_up()), "clusterkit-events")
+        """Reads a map and starts the task that updates it, once in each process and again after a stop."""
+        async with self._here().first_reads[followed]:
+            follower = self._followers.get(followed)
+            if follower is not None and (self.closed or follower.is_running()) and not followed.has_stopped:
+                return
+            if follower is not None:
+                follower.stop()
+            await self.run(followed.read())
+            self._followers[followed] = self.start_job(followed.keep_up(), "clusterkit-events", followed)
+
+    def carry_on(self) -> None:
+        """Notices the end of the last event loop, and continues the background work on the running one.
+
+        It raises nothing, and a thread without an event loop may call it.
+        """
+        last = self._last
+        if last is None or last.loop.is_running() or not last.process.is_current:
+            return
+        if last.loop.is_closed():
+            if has_running_loop():
+                self._here()
+            else:
+                self._interrupt_jobs()
+        elif has_running_loop():
+            for job in list(self._jobs.get()):
+                job.report_pause()
 
     async def close(self, timeout: float) -> None:
         """Ends the calls in progress, and waits up to `timeout` seconds for start() and contend()."""
         self.closed = True
         here = self._here()
+        here.is_ending = True
         here.closing.notify()
         here.timer.wake(math.inf)
         await here.connections.close()
         if others := (here.tasks | here.contenders) - {asyncio.current_task()}:
             await asyncio.wait(others, timeout=timeout)
 
-    def _here(self) -> _OnLoop:
+    def _here(self) -> OnLoop:
         last = self._last
         if last is not None and last.process.is_current:
             if last.loop is asyncio.get_running_loop():
                 return last
             if not last.loop.is_closed():
-                raise RuntimeError("this client is in use on another event loop: make one for each loop")
-            last.connections.disown()
-        self._last = _OnLoop(self.access)
-        return self._last
+                advice = "close that loop first, or make a client for each loop"
+                raise RuntimeError(f"this client is in use on another event loop: {advice}")
+            self._interrupt_jobs()
+            last.abandon()
+        here = self._last = OnLoop(self.access)
+        for job in list(self._jobs.get()):
+            job.carry_on(here, self.closed)
+        for other in list(self._family):
+            if other._last is not None and other._last.loop.is_closed():
+                other.carry_on()
+        return here
 
-    async def _take(self, here: _OnLoop, step: Step, alarm: Flag | None) -> object:
+    def _interrupt_jobs(self) -> None:
+        for job in list(self._jobs.get()):
+            job.interrupt("their event loop was closed")
+
+    async def _take(self, here: OnLoop, step: Step, alarm: Flag | None) -> object:
         if self.closed and isinstance(step, Ask | ReadToken | Sleep):
             raise Closed()
         match step:
@@ -203,20 +190,16 @@ class Calls:
             case ReadToken(timeout):
                 return await here.connections.read_token(timeout)
             case Pause(seconds):
-                await here.wait(here.closing, lambda: self.closed, seconds)
+                await wait_until(here.closing, lambda: self.closed, seconds)
             case Sleep(until):
                 assert alarm is not None
                 await here.sleep(alarm, until)
-            case Start(plan, name):
-                return self.spawn(plan, name).wake
+            case Start(plan, name, duty):
+                return self.spawn(plan, name, duty).wake
             case AfterClose(plan):
-                calls = Calls(self.access)
-                try:
-                    await calls.run(plan)
-                finally:
-                    await calls.close(0)
+                await Calls(self.access).run_and_close(plan, 0)
             case Until(signal, is_met, limit):
-                await here.wait(signal, is_met, limit)
+                await wait_until(signal, is_met, limit)
             case Call(function):
                 result = function()
                 return await result if inspect.isawaitable(result) else result
@@ -231,6 +214,10 @@ def _ends_task(error: BaseException) -> bool:
     return isinstance(error, KeyboardInterrupt | SystemExit)
 
 
-def _log_failure(task: asyncio.Task[None]) -> None:
-    if not task.cancelled() and isinstance(error := task.exception(), Exception):
-        _log.error("the task %s has failed", task.get_name(), exc_info=error)
+def has_running_loop() -> bool:
+    """Returns whether the caller runs on an event loop."""
+    try:
+        asyncio.get_running_loop()
+    except RuntimeError:
+        return False
+    return True

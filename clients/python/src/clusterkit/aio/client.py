@@ -36,6 +36,9 @@ class Client(ClientBase[Worker]):
     Any number of tasks of one event loop may use it, and it can be created before the loop runs. A request
     that fails raises ClusterKitError, after `timeout` seconds at the latest. A write that is cancelled may
     have been applied, or may still be.
+
+    Once its loop is closed, it continues on the next one that uses it. Locks, leaderships, sessions, workers
+    and shards end with their loop.
     """
 
     def _prepare(self, access: Access) -> None:
@@ -239,7 +242,7 @@ class Client(ClientBase[Worker]):
         id = new_id() if id is None else id
         run = Run(group, id, partitions, ttl, weight, address, zone, max_partitions, progress_timeout)
         functions = UserFunctions(gained, lost, on_error)
-        renewals = RenewalTasks(self._calls.access, self._nodes, run, stop_time, functions)
+        renewals = RenewalTasks(self._calls, self._nodes, run, stop_time, functions)
         return Worker(self._calls, renewals, self._adopt)
 
     def group(self, name: str) -> Group:
@@ -278,6 +281,7 @@ class Client(ClientBase[Worker]):
         raises Closed if the client is closed.
         """
         services = sharing_options(Services, self, self._calls.access)
+        services._calls.belong_to(self._calls)
         self._services.adopt(services)
         return services
 

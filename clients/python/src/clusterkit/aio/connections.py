@@ -13,10 +13,12 @@ from typing import Any, TypeVar
 from clusterkit.access import Access
 from clusterkit.addresses import Address
 from clusterkit.aio.exchange import FAILURES, exchange, head_of
-from clusterkit.connections import CONNECT_TIMEOUT, LOOKUP_TIMED_OUT, is_open
+from clusterkit.aio.tasks import entered
+from clusterkit.connections import CONNECT_TIMEOUT, LOOKUP_TIMED_OUT
 from clusterkit.forks import Process, close_inherited, disown_at_fork
 from clusterkit.helper_threads import HelperCall, HelperThreads, Resolver
 from clusterkit.messages import Answer, NoAnswer, Request, authorization
+from clusterkit.timed_socket import is_open
 
 T = TypeVar("T")
 
@@ -41,7 +43,7 @@ class _Progress:
 
 class Connections:
     def __init__(self, access: Access) -> None:
-        self._access, self._process = access, Process()
+        self._access, self._process, self._loop = access, Process(), asyncio.get_running_loop()
         self._idle: defaultdict[Address, list[_Connection]] = defaultdict(list)
         self._busy: set[asyncio.Task[Answer | NoAnswer]] = set()
         self._sockets: set[socket.socket] = set()
@@ -53,7 +55,7 @@ class Connections:
     async def ask(self, address: Address, request: Request, timeout: float) -> Answer:
         """Raises NoAnswer. A cancellation closes the connection, so no later request gets this response."""
         progress = _Progress()
-        task = asyncio.create_task(self._ask(address, request, progress), name="clusterkit-request")
+        task = entered(partial(self._ask, address, request, progress), "clusterkit-request")
         self._busy.add(task)
         task.add_done_callback(self._busy.discard)
         try:
@@ -75,11 +77,15 @@ class Connections:
         """Ends the requests that are under way, too."""
         for task in self._busy:
             task.cancel()
+        if self._busy:
+            await asyncio.wait(self._busy)
+        await self.close_idle()
+
+    async def close_idle(self) -> None:
+        """Closes the connections that were kept for the next request."""
         for connections in self._idle.values():
             while connections:
                 self._drop(connections.pop())
-        if self._busy:
-            await asyncio.wait(self._busy)
         await asyncio.sleep(0)  # transports close their sockets
 
     def disown(self) -> None:
@@ -90,6 +96,7 @@ class Connections:
             _inherited.append(self)
 
     async def _ask(self, address: Address, request: Request, progress: _Progress) -> Answer | NoAnswer:
+        await asyncio.sleep(0)
         connection, is_reusable = None, False
         try:
             token = await self._token(progress)
@@ -155,7 +162,7 @@ class Connections:
 
     def _drop(self, connection: _Connection) -> None:
         self._sockets.discard(connection.raw)
-        if self._process.is_current and not connection.writer.is_closing():
+        if self._process.is_current and not self._loop.is_closed() and not connection.writer.is_closing():
             connection.writer.transport.abort()
 
 
@@ -166,7 +173,7 @@ async def _result_of(call: HelperCall[T], progress: _Progress, if_late: str, lim
         try:
             await asyncio.wait([waiting], timeout=limit)
         finally:
-            if not waiting.cancel():
+            if not waiting.get_loop().is_closed() and not waiting.cancel():
                 waiting.exception()  # Otherwise asyncio logs the error that take() raises.
         if not call.future.done():
             raise TimeoutError(if_late)

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Sequence
 
-from clusterkit.aio.calls import Calls
+from clusterkit.aio.calls import Calls, has_running_loop
 from clusterkit.discovery.registration import RegistrationBase
 from clusterkit.discovery.requests import Service
 from clusterkit.discovery.service_watch import ServiceWatchBase
@@ -18,7 +17,12 @@ class Registration(RegistrationBase[Calls]):
     has lost it, was restored, or has another node at the first address. It retries after every failure, and
     logs the first one of an outage to the logger `clusterkit`. The child of a fork neither reports nor
     deregisters.
+
+    The reports stop with their event loop, and continue on the next one that uses the client.
     """
+
+    def _look(self) -> None:
+        self._calls.carry_on()
 
     async def close(self) -> None:
         """Stops the reports and deregisters the instance. A second call does nothing.
@@ -58,11 +62,9 @@ class ServiceWatch(ServiceWatchBase[Calls]):
         self._plans.close()
 
     def _follow(self) -> None:
-        try:
-            asyncio.get_running_loop()
-        except RuntimeError:
-            return  # A thread without an event loop may read, but cannot start the task again.
-        super()._follow()
+        self._calls.carry_on()
+        if has_running_loop():  # A thread without an event loop may read, but cannot start the task again.
+            super()._follow()
 
     async def __aenter__(self) -> ServiceWatch:
         """Returns the watch, which is active already."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from clusterkit.aio.calls import Calls
-from clusterkit.errors import Closed
+from clusterkit.errors import Closed, ClusterKitError
 from clusterkit.groups.followed_group import FollowedGroup
 from clusterkit.groups.group import GroupPlans, delete_group
 from clusterkit.groups.group_map import GroupMap, Owner
@@ -25,6 +25,12 @@ class Group(GroupPlans):
         """Initializes the group without sending a request. Programs call a client's `group` instead."""
         super().__init__(followed)
         self._calls = calls
+
+    @property
+    def problem(self) -> ClusterKitError | None:
+        """The reason why the cached map may be out of date, or None if the last poll succeeded."""
+        self._calls.carry_on()
+        return super().problem
 
     async def owner(self, key: str) -> Owner:
         """Returns the partition of `key`, with the worker that holds it.

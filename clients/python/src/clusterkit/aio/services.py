@@ -120,8 +120,8 @@ class Services(WithOptions):
     ) -> None:
         """Reports a status to the only TTL check of an instance, with `note` as the check's output.
 
-        It raises ValueError for an unknown status, and ClusterKitError if the request fails. The code
-        `not_found` means that the instance must be registered again.
+        At most 2 KiB of the note are sent. It raises ValueError for an unknown status, and ClusterKitError if
+        the request fails. The code `not_found` means that the instance must be registered again.
         """
         await self._calls.run(self._plans.report(name, status, note, id))
 

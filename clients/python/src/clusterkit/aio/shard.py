@@ -7,6 +7,8 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 
 from clusterkit.aio.calls import Calls
+from clusterkit.aio.job import Job
+from clusterkit.aio.tasks import Task
 from clusterkit.followed_map import FollowedMap
 from clusterkit.moves.call_table import ListedCall, current_call
 from clusterkit.moves.callbacks import require_async, require_finished
@@ -24,8 +26,8 @@ class Shard(ShardView):
     the event loop for about a second has no local routes until its leases are renewed. A shard can start only
     once.
 
-    When `asyncio.run` cancels all tasks, the shard still signs off. After a fork, the shard stays with the
-    parent. In the child, `close` does nothing, and the other methods raise Forked.
+    When `asyncio.run` cancels all tasks, the shard still signs off, and stays closed. After a fork, the shard
+    stays with the parent. In the child, `close` does nothing, and the other methods raise Forked.
     """
 
     _calls: Calls
@@ -43,7 +45,7 @@ class Shard(ShardView):
         require_async(callbacks)
         super().__init__(service, nodes, followed, self._launch)
         self._calls, self._callbacks, self._on_start = calls, callbacks, on_start
-        self._task: asyncio.Task[None] | None = None
+        self._job: Job | None = None
 
     async def start(self) -> None:
         """Announces this instance, and returns once the cluster has admitted it.
@@ -65,9 +67,11 @@ class Shard(ShardView):
             node_id = await self._calls.run(self._reports.read_node_id())
             await self._calls.follow(self._reports.followed)
             self._reports.router.node_id = node_id
-            calls = Calls(self._calls.access)  # The sign-off needs a connection while the client is closing.
-            self._task = calls.start(self._live(calls), "clusterkit-shard")
-            self._task.add_done_callback(self._close_after)
+            # The sign-off needs a connection while the client is closing.
+            calls, reports = Calls(self._calls.access).belong_to(self._calls), self._reports
+            self._job = calls.start_job(
+                reports.live(), "clusterkit-shard", reports.duty, lambda plan, _: calls.run_and_close(plan, 0)
+            )
             await self._calls.run(self._reports.await_admission())
         except GeneratorExit:  # The coroutine is being discarded, and cannot wait any more.
             raise
@@ -85,30 +89,20 @@ class Shard(ShardView):
         If the caller is one of the shard's callbacks, or is cancelled, the closing continues in the
         background.
         """
-        task = self._task
-        if not self._reports.process.is_current or (task is not None and task.get_loop().is_closed()):
+        if not self._reports.process.is_current:
             return
+        self._calls.carry_on()
         self._reports.close()
-        if task is not None and not self._reports.table.is_caller_a_callback:
+        task = None if self._job is None else self._job.task
+        if task and not task.get_loop().is_closed() and not self._reports.table.is_caller_a_callback:
             await asyncio.wait([task])
 
     @property
     def _has_ended(self) -> bool:
-        return self._reports.router.is_closed and (self._task is None or self._task.done())
-
-    async def _live(self, calls: Calls) -> None:
-        try:
-            await calls.run(self._reports.live())
-        finally:
-            await calls.close(0)
-
-    def _close_after(self, _: asyncio.Task[None]) -> None:
-        """A task that is cancelled before it has begun does not run its plan, which would close the shard."""
-        self._reports.close()
+        return self._reports.router.is_closed and (self._job is None or self._job.task.done())
 
     def _launch(self, call: ListedCall) -> Callable[[], object]:
-        # create_task() would begin the callback at once on a loop with asyncio.eager_task_factory.
-        task = asyncio.Task(self._run(call), name=f"clusterkit-{call.callback}")
+        task = Task(self._run(call), name=f"clusterkit-{call.callback}")
         task.add_done_callback(partial(self._end, call))
         if call.callback == "merge":
             return task.cancel

@@ -9,19 +9,19 @@ from collections import deque
 from collections.abc import Callable
 from functools import partial
 
-from clusterkit.access import Access
-from clusterkit.aio.calls import Calls, wait_for
+from clusterkit.aio.calls import Calls
+from clusterkit.aio.job import CANCELLED, Job
+from clusterkit.aio.on_loop import EXIT_TIMEOUT
+from clusterkit.aio.tasks import Event, wait_for
 from clusterkit.groups.callbacks import UserFunctions
 from clusterkit.groups.grant import GrantWith
 from clusterkit.groups.renewals import Lane, Renewals
 from clusterkit.groups.requests import Run
 from clusterkit.groups.worker import WorkerView
 from clusterkit.nodes import Nodes
-from clusterkit.plans import Plan
+from clusterkit.plans import Flag, Plan
 
 __all__ = ["Grant", "Worker"]
-
-_EXIT_TIMEOUT = 2.0  # Without a longer `stop_time`, a cancelled worker gets this many seconds to leave.
 
 _log = logging.getLogger("clusterkit")
 
@@ -41,7 +41,7 @@ class Grant(GrantWith[asyncio.Event]):
     """
 
     def _new_flag(self) -> asyncio.Event:
-        return asyncio.Event()
+        return Event()
 
 
 class RenewalTasks(Renewals[Grant]):
@@ -51,27 +51,29 @@ class RenewalTasks(Renewals[Grant]):
     worker takes that as a request to leave. If it is already leaving, it ends at once.
     """
 
-    decided: asyncio.Event
-    left: asyncio.Event
+    decided: Event
+    left: Event
+    _job: Job
 
     def __init__(
-        self, access: Access, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[Grant]
+        self, calls: Calls, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[Grant]
     ) -> None:
         super().__init__(nodes, run, stop_time, functions, Grant)
-        self.decided, self.left = asyncio.Event(), asyncio.Event()
-        self.calls = Calls(access)  # closed by the worker itself, after its leave
+        self.decided, self.left = Event(), Event()
+        self.calls = Calls(calls.access).belong_to(calls)  # closed by the worker itself, after its leave
         self._inbox: deque[Callable[[], None]] = deque()
-        self._has_mail = asyncio.Event()
-        self._exit_timeout = max(stop_time or 0, min(run.ttl, _EXIT_TIMEOUT))
+        self._has_mail = Event()
+        self._exit_timeout = max(stop_time or 0, min(run.ttl, EXIT_TIMEOUT))
 
     def start(self) -> None:
-        self.calls.start(self._live(), "clusterkit-worker").add_done_callback(lambda _: self._mark_left())
+        self._job = self.calls.start_job(self.live(), "clusterkit-worker", self.duty, self._live)
 
-    async def _live(self) -> None:
+    async def _live(self, plan: Plan[None], _: Flag) -> None:
         try:
-            await self.calls.run(self.live())
+            await self.calls.run_and_close(plan, self.run.response_timeout)  # This delivers the last errors.
         finally:
-            await self.calls.close(self.run.response_timeout)  # This delivers the last errors.
+            if self.calls.closed:
+                self._mark_left()
 
     def _post(self, job: Callable[[], None]) -> None:
         self._inbox.append(job)
@@ -94,7 +96,8 @@ class RenewalTasks(Renewals[Grant]):
         task = asyncio.current_task()
         assert task is not None
         task.uncancel()
-        self.leave()
+        self._job.interrupt(CANCELLED)
+        self._state.leave()
         timer = task.get_loop().call_later(self._exit_timeout, self._give_up, task)
         task.add_done_callback(lambda _: timer.cancel())
 
@@ -105,11 +108,6 @@ class RenewalTasks(Renewals[Grant]):
 
     def _start_request(self, lane: Lane, plan: Plan[None]) -> None:
         self._start_task(plan, "clusterkit-renewal", partial(self._post, partial(self._abandoned, lane)))
-
-    def _abandoned(self, lane: Lane) -> None:
-        """Frees the lane of a cancelled request, which the node may or may not have received."""
-        lane.free_at = 0.0
-        self._must_resend = self._may_have_joined = True
 
     def _start_callback(self, plan: Plan[None]) -> None:
         def start_unless_begun() -> None:
@@ -143,7 +141,8 @@ class Worker(WorkerView[Grant]):
 
     When `asyncio.run` ends earlier, for example after `sys.exit()`, it cancels the running callbacks. The
     worker then still calls `lost` and leaves, but gives up after 2 seconds or a shorter `ttl`. If you have
-    set a longer `stop_time`, that is the limit.
+    set a longer `stop_time`, that is the limit. It does not join again on the next event loop, and `problem`
+    has the code `stopped`.
 
     After a fork, the worker stays with the parent. In the child, `leave` does nothing, and the other methods
     raise Forked.
@@ -191,7 +190,7 @@ class Worker(WorkerView[Grant]):
 
         Cancelling the call does not affect the worker.
         """
-        self._process.require("this Worker")
+        self._require_process()
         return self._conclude_wait(await wait_for(self._renewals.left, timeout))
 
     async def leave(self, timeout: float | None = None) -> bool:
@@ -206,10 +205,16 @@ class Worker(WorkerView[Grant]):
         background. Without `timeout`, the call waits for all callbacks. The leave also continues if the call
         is cancelled.
         """
-        if not self._has_begun_here or self.has_left:
+        if not self._has_begun_here:
             return True
+        self._look()
         self._renewals.leave()
+        if self.has_left:
+            return True
         return await wait_for(self._renewals.left, 0 if self._renewals.calls.is_in_task else timeout)
+
+    def _look(self) -> None:
+        self._renewals.calls.carry_on()
 
     async def __aenter__(self) -> Worker:
         """Joins the group and returns the worker.

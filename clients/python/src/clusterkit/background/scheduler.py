@@ -12,11 +12,11 @@ from __future__ import annotations
 
 import logging
 import math
+import queue
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from queue import Empty, SimpleQueue
-from typing import cast
+from typing import TypeAlias
 
 from clusterkit.background.timetable import Timetable
 from clusterkit.clock import lease_clock, next_check
@@ -45,7 +45,7 @@ class Job:
         self.is_new, self.is_woken, self.has_ended, self.is_urgent = True, False, False, False
 
 
-Inbox = SimpleQueue[Job | None]
+Inbox: TypeAlias = "queue.SimpleQueue[Job | None]"
 
 
 class _Worker(threading.Thread):
@@ -70,7 +70,8 @@ class Scheduler:
 
     def __init__(self) -> None:
         self.process = Process()
-        self._inbox: Inbox = SimpleQueue()  # It has new and woken jobs. None only wakes the timer.
+        self._inbox: Inbox = queue.SimpleQueue()  # It has new and woken jobs. None only wakes the timer.
+        self._here = threading.local()  # Under eventlet, current_thread() is slow and may be wrong.
         self._starting, self._has_timer = threading.RLock(), False
         self._mutex = threading.Lock()  # It guards all below, but blocking() changes _running without it.
         self._sleeping, self._due = Timetable[Job](), Timetable[Job]()
@@ -100,7 +101,7 @@ class Scheduler:
 
         It never waits for the mutex, because under CPU load that can take longer than a renewal may.
         """
-        worker = cast(_Worker, threading.current_thread())
+        worker: _Worker = self._here.worker
         worker.stuck_at = math.inf
         self._running.discard(worker)
         if self._mutex.acquire(blocking=False):  # Otherwise the timer finds the late jobs.
@@ -132,7 +133,7 @@ class Scheduler:
         while True:
             try:
                 woken = self._inbox.get(timeout=seconds)
-            except Empty:
+            except queue.Empty:
                 if self._job_count == 0 and self._retire():
                     return
                 woken = None
@@ -231,6 +232,7 @@ class Scheduler:
         worker.bell.release()
 
     def _work(self, worker: _Worker) -> None:
+        self._here.worker = worker
         worker.bell.acquire()
         while job := self._next_job(worker):
             worker.name, worker.stuck_at = job.name, lease_clock() + _PATIENCE

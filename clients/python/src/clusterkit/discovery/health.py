@@ -7,14 +7,12 @@ import logging
 import re
 from collections.abc import Awaitable, Callable
 
-from clusterkit.discovery.requests import REPORTS, Status
+from clusterkit.discovery.requests import MAX_NOTE_BYTES, REPORTS, Status
 from clusterkit.messages import cut_to_bytes
 from clusterkit.plans import Call, Plan
 
 Health = bool | Status | tuple[bool | Status, str]
 HealthFunction = Callable[[], Health | Awaitable[Health]]
-
-_MAX_NOTE_BYTES = 2048  # The note is a part of the URL, whose length is limited.
 
 _log = logging.getLogger("clusterkit")
 
@@ -58,10 +56,10 @@ class HealthReader:
             expected = "True, False, 'passing', 'warning' or 'critical', alone or in a tuple with a note"
             return self._fail(f"the health function returned {result!r}: expected {expected}")
         self._fault = ""
-        return health[0], cut_to_bytes(health[1], _MAX_NOTE_BYTES)
+        return health
 
     def _fail(self, fault: str, error: BaseException | None = None) -> tuple[str, str]:
-        note = cut_to_bytes(fault, _MAX_NOTE_BYTES)
+        note = cut_to_bytes(fault, MAX_NOTE_BYTES)
         former, self._fault = self._fault, re.sub(r" at 0x\w+", "", note)  # A new object is no new fault.
         if self._fault != former:
             _log.warning("the instance %r is critical: %s", self._id, note, exc_info=error)

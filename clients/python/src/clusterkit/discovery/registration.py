@@ -11,11 +11,12 @@ import uuid
 from typing import Generic, TypeVar
 from urllib.parse import urlencode
 
+from clusterkit.background.duty import Duty
 from clusterkit.blocks import cleanup_timeout, preserving
 from clusterkit.calls import Calls
 from clusterkit.clock import lease_clock
 from clusterkit.discovery.health import HealthFunction, HealthReader
-from clusterkit.discovery.requests import REPORTS, Definition, ServicePlans, require_text
+from clusterkit.discovery.requests import Definition, ServicePlans, report_target, require_text
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
 from clusterkit.forks import Process
 from clusterkit.messages import duration_text
@@ -31,7 +32,7 @@ _MAX_ATTEMPT = 3.0  # A request in the background takes at most this many second
 _log = logging.getLogger("clusterkit")
 
 
-class RegistrationPlans:
+class RegistrationPlans(Duty):
     """The plans that both clients share. One background plan reports, and any thread may close."""
 
     def __init__(
@@ -51,7 +52,8 @@ class RegistrationPlans:
             self._check["deregister_after"] = duration_text("deregister_after", deregister_after)
         self._health = HealthReader(definition.id, health)
         self.id, self.is_closed = definition.id, False
-        self.problem: ClusterKitError | None = None
+        what = f"the reports of the instance {self.id!r}"
+        super().__init__(what, lambda: not self._is_stopped, resume=lambda: self._reports_from(lease_clock()))
         self._services, self._definition, self._ttl = services, definition, ttl
         self.nodes, self._process = services.nodes_for(definition), Process()
         self._slot = ttl / 30  # The reports that are due within this many seconds are sent together.
@@ -85,7 +87,7 @@ class RegistrationPlans:
             raise
         if self._is_stopped:
             raise Closed(Outcome.UNKNOWN)
-        self._reporter = spawn(self._services.reports.apply(self._keep_alive(due)), "clusterkit-registration")
+        self._reporter = spawn(self._reports_from(due), "clusterkit-registration", self)
 
     def stop(self) -> None:
         """Ends the reports, and prevents any further registration."""
@@ -127,16 +129,16 @@ class RegistrationPlans:
         query = "?" + urlencode(self._node_query) if self._node_query else ""
         yield from self.nodes.remove(self._definition.target + query, timeout, self._run)
 
+    def _reports_from(self, due: float) -> Plan[None]:
+        return self._services.reports.apply(self._keep_alive(due))
+
     def _keep_alive(self, due: float) -> Plan[None]:
-        try:
-            while not self._is_stopped:
-                if lease_clock() < due:
-                    yield Sleep(due, self._slot)
-                else:
-                    began, (status, note) = lease_clock(), (yield from self._health.read())
-                    due = yield from self._beat(began, status, note)
-        except (Closed, Forked):
-            return
+        while not self._is_stopped:
+            if lease_clock() < due:
+                yield Sleep(due, self._slot)
+            else:
+                began, (status, note) = lease_clock(), (yield from self._health.read())
+                due = yield from self._beat(began, status, note)
 
     def _beat(self, began: float, status: str, note: str) -> Plan[float]:
         """Reports, after a new registration if necessary. Returns the time of the next report."""
@@ -150,7 +152,7 @@ class RegistrationPlans:
             raise
         except ClusterKitError as error:
             if not self._is_stopped:
-                if self.problem is None:
+                if self.problem is None or self.has_stopped:
                     _log.warning("the instance %r cannot report its health: %s", self.id, error)
                 self.problem = error
             return lease_clock() + min(_RETRY_PAUSE, self._ttl / 10)
@@ -161,8 +163,8 @@ class RegistrationPlans:
     def _report(self, status: str, note: str, may_be_lost: bool = True) -> Plan[None]:
         if self._is_stopped:
             return
-        query = urlencode({"check": self._check["id"], "note": note} | self._node_query)
-        target = f"{self._definition.target}/{REPORTS[status]}?{query}"
+        query = {"check": self._check["id"]} | self._node_query
+        target = report_target(self._definition.target, status, note, query)
         try:
             response = yield from self.nodes.change(
                 "POST", target, headers=self._run, timeout=self._timeout, max_pause=SHORT_PAUSE
@@ -218,8 +220,15 @@ class RegistrationBase(Generic[CallsT]):
 
     @property
     def problem(self) -> ClusterKitError | None:
-        """The error of the last report or registration, or None if it succeeded."""
+        """The error of the last report or registration, or None if it succeeded.
+
+        The code `stopped` means that the reports have ended although the registration is not closed.
+        """
+        self._look()
         return self._plans.problem
+
+    def _look(self) -> None:
+        """Brings `problem` up to date."""
 
 
 class Registration(RegistrationBase[Calls]):

@@ -9,7 +9,7 @@ import threading
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
-from urllib.parse import quote, urlencode
+from urllib.parse import quote, quote_plus, urlencode
 
 from clusterkit.discovery.report_limit import ReportLimit
 from clusterkit.errors import ClusterKitError, Outcome
@@ -22,9 +22,11 @@ from clusterkit.plans import Plan
 Status = Literal["passing", "warning", "critical"]
 Checks = Mapping[str, object] | Sequence[Mapping[str, object]]
 REPORTS = {"passing": "pass", "warning": "warn", "critical": "fail"}
+MAX_NOTE_BYTES = 2048
 
 _FIRST_ADDRESS_ONLY = "only the first address is used, because that node owns the instance or runs its checks"
 _MAX_CHECK_ADDRESS = 100  # The ID of a check has at most this many bytes of the instance's address.
+_MAX_TARGET = 7680  # Bytes. nginx takes a request line of 8 KiB, which also has the path of the address.
 _MAX_ID = 128  # Bytes.
 _MAX_NAME_IN_SHORT_ID = 104  # Bytes. The rest is for a hash of 16 digits and the port.
 _MAX_CLUSTER_WIDE = 10_000  # A client remembers this many instances, and forgets the least recently used.
@@ -65,6 +67,15 @@ def list_target(name: str, tags: str | Sequence[str], passing: bool) -> str:
     """Returns the path and query that list the instances of a service."""
     query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in listed(tags))]
     return f"/v1/services/{quote(name, safe='')}?{urlencode(query)}"
+
+
+def report_target(instance: str, status: str, note: str, query: Mapping[str, str]) -> str:
+    """Returns the path and query of a report. The note is cut so that a proxy accepts the request."""
+    target = f"{instance}/{REPORTS[status]}?{urlencode({**query, 'note': ''})}"
+    note = cut_to_bytes(note, MAX_NOTE_BYTES)
+    if len(quote_plus(note)) > (space := max(_MAX_TARGET - len(target), 0)):
+        note = cut_to_bytes(note, space // 3)  # The encoding makes at most three bytes of one.
+    return target + quote_plus(note)
 
 
 def require_text(what: str, value: object) -> None:
@@ -192,7 +203,7 @@ class ServicePlans:
         if status not in REPORTS:
             raise ValueError(f"status {status!r}: expected 'passing', 'warning' or 'critical'")
         nodes, target = self._locate(name, id)
-        return nodes.change("POST", f"{target}/{REPORTS[status]}?{urlencode({'note': note})}")
+        return nodes.change("POST", report_target(target, status, str(note), {}))
 
     def find(self, name: str, tags: str | Sequence[str], passing: bool) -> Plan[list[Service]]:
         """Returns the instances of a service that have all of the tags."""

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import Generic, TypeVar
 from urllib.parse import urlencode
 
+from clusterkit.background.duty import Duty
 from clusterkit.calls import Calls
 from clusterkit.clock import lease_clock
 from clusterkit.cluster_map import may_follow
@@ -39,12 +40,13 @@ class _Follower:
         self.background: Background | None = None
 
 
-class ServiceWatchPlans:
+class ServiceWatchPlans(Duty):
     """The plans that both clients share. One background plan writes the state, and any thread may read it."""
 
     def __init__(self, nodes: Nodes, name: str, tags: str | Sequence[str], spawn: Spawn) -> None:
+        what = f"the updates of the service {name!r}"
+        super().__init__(what, lambda: not self.is_closed, resume=self._keep_up)
         self.instances: tuple[Service, ...] = ()
-        self.problem: ClusterKitError | None = None
         self.confirmed_at, self.is_closed = -math.inf, False
         self._nodes, self._name, self._spawn = nodes, name, spawn
         self._target = list_target(name, tags, True) + "&changes=true"
@@ -59,11 +61,11 @@ class ServiceWatchPlans:
         self.follow()
 
     def follow(self) -> None:
-        """Starts the background plan unless it is running. It is not after a fork, or on a new event loop."""
+        """Starts the background plan unless it is running. It is not after a fork or a failure."""
         follower = self._follower.get()
         with follower.mutex:
             if not self.is_closed and (follower.background is None or not follower.background.is_running()):
-                follower.background = self._spawn(self._keep_up(), "clusterkit-service")
+                follower.background = self._spawn(self._keep_up(), "clusterkit-service", self)
 
     def wait(self, known: Sequence[Service], timeout: float | None) -> Plan[tuple[Service, ...]]:
         """Returns the list once it differs from `known`, or after the timeout. Raises Closed."""
@@ -148,7 +150,7 @@ class ServiceWatchPlans:
     def _fail(self, error: ClusterKitError) -> None:
         if self.is_closed:
             return
-        if self.problem is None:
+        if self.problem is None or self.has_stopped:
             self._failed_at = lease_clock()
             _log.info("the list of the service %r may be out of date: %s", self._name, error)
         self.problem = error
@@ -180,7 +182,11 @@ class ServiceWatchBase(Generic[CallsT]):
 
     @property
     def problem(self) -> ClusterKitError | None:
-        """The last error of a poll, or None if a quorum has confirmed the list since."""
+        """The last error of a poll, or None if a quorum has confirmed the list since.
+
+        The code `stopped` means that the polls have ended although the watch is not closed.
+        """
+        self._follow()
         return self._plans.problem
 
     def _follow(self) -> None:

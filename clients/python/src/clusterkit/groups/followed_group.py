@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import random
 
+from clusterkit.background.duty import Followed
 from clusterkit.errors import Closed, ClusterKitError, Unreachable
 from clusterkit.groups.group_map import GroupMap
 from clusterkit.groups.requests import group_path
@@ -19,12 +20,12 @@ _GRACE = 2.0  # seconds, for the response after the wait
 _log = logging.getLogger("clusterkit")
 
 
-class FollowedGroup:
+class FollowedGroup(Followed):
     """One plan at a time. Any thread may call get() after read()."""
 
     def __init__(self, nodes: Nodes, name: str) -> None:
+        super().__init__(f"the map of group {name}")
         self.nodes, self.name, self.path = nodes, name, group_path(name)
-        self.problem: ClusterKitError | None = None  # why the map may be old
         self._map: GroupMap | None = None
         self._is_deleted = False
 

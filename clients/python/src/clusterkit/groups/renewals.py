@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Generic
 
+from clusterkit.background.duty import Duty
 from clusterkit.clock import MAX_SLEEP, lease_clock
 from clusterkit.errors import Closed, ClusterKitError, Outcome, Unreachable
 from clusterkit.forks import Process
@@ -26,6 +27,10 @@ _RUN_IS_OVER = ("worker_ended", "worker_runs", "not_found", "group_in_use")
 _RESOLVED_BY_WAITING = ("worker_ended", "worker_runs", "group_in_use")
 _MAX_PAUSE = 0.25  # seconds, between attempts that may succeed any moment
 _OPERATOR_PAUSE = 1.0  # seconds, between attempts that need an operator
+
+
+def _raise(error: Exception) -> None:
+    raise error
 
 
 class Lane:
@@ -55,6 +60,8 @@ class Renewals(ABC, Generic[G]):
         )
         self.problem: ClusterKitError | None = None  # of the last request
         self.failure: BaseException | None = None  # what has ended the worker before its leave
+        self.duty = Duty(f"the renewals of {name}", lambda: not self._is_dismissed, wind_up=self._wind_up)
+        self._is_dismissed = False  # The program has asked it to leave.
         self.was_answered = False  # by any node
         self.reports = False  # False while the start raises the errors
         self.run, self.timeout, self.process = run, nodes.timeout, Process()
@@ -91,6 +98,7 @@ class Renewals(ABC, Generic[G]):
         """Runs on a user's thread whenever that asks whether a grant is held."""
 
     def leave(self) -> None:
+        self._is_dismissed = True
         self._post(self._state.leave)
 
     def live(self) -> Plan[None]:
@@ -100,7 +108,8 @@ class Renewals(ABC, Generic[G]):
                 yield Call(partial(self._do_posted, self._time_to_sleep()))
             yield from self._send_leave()
         except Exception as error:
-            self.failure = error
+            self.failure = self.failure or error
+            raise
         finally:  # without renewals no work may go on
             for grant in self.callbacks.grants() if self.process.is_current else ():
                 grant.stopping.set()
@@ -118,6 +127,18 @@ class Renewals(ABC, Generic[G]):
         if not is_decided and (problem := self.problem) is not None:
             message = f"it has not joined yet, and keeps trying: {problem}"
             self.callbacks.report(ClusterKitError(problem.code, message))
+
+    def _wind_up(self) -> Plan[None]:
+        """Calls `lost` and leaves, after live() has ended before its time."""
+        self._state.leave()
+        for lane in (self._waiting, self._urgent):
+            self._abandoned(lane)
+        return self.live()
+
+    def _abandoned(self, lane: Lane) -> None:
+        """Frees the lane of an unfinished request, which the node may or may not have received."""
+        lane.free_at = 0.0
+        self._must_resend = self._may_have_joined = True
 
     def _mark_left(self) -> None:
         """Wakes all who wait for the join or the leave. A subclass calls it last, after live() has ended."""
@@ -206,6 +227,8 @@ class Renewals(ABC, Generic[G]):
             self._post(partial(self._failed, lane, place, Unreachable(str(silence), outcome)))
         except Refused as refusal:
             self._post(partial(self._refused, lane, place, report, refusal))
+        except Exception as error:  # Its lane would stay busy, so the error ends live().
+            self._post(partial(_raise, error))
         else:
             self._post(partial(self._heard, lane, report, response))
 

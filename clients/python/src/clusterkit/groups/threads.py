@@ -28,7 +28,7 @@ class Threads:
         self._jobs: deque[Callable[[], None]] = deque()
         self._unfinished = 0
         self._is_closed = False
-        self._here = threading.local()
+        self._here, self._process = threading.local(), Process()  # Green threads outlive a fork.
 
     @property
     def is_current(self) -> bool:
@@ -59,7 +59,7 @@ class Threads:
         while True:
             with self._wanted:
                 self._wanted.wait_for(lambda: self._jobs or self._is_closed)
-                if not self._jobs:
+                if not self._jobs or not self._process.is_current:
                     return
             try:
                 threading.Thread(target=self._work, name="clusterkit-callback", daemon=True).start()
@@ -76,10 +76,9 @@ class Threads:
 
     def _work(self) -> None:
         self._here.runs_jobs = True
-        process = Process()
-        while job := self._next():
+        while self._process.is_current and (job := self._next()):
             job()
-            if not process.is_current:  # the job has forked, and the other jobs are the parent's
+            if not self._process.is_current:  # The other jobs are the parent's.
                 return
             with self._finished:
                 self._unfinished -= 1

@@ -48,7 +48,7 @@ class RenewalThreads(Renewals[Grant]):
 
     def _live(self) -> None:
         try:
-            self._calls.run(self.live())
+            self._calls.run(self.duty.guard(self.live()))
         finally:
             self._calls.close()
             for requests in self._requests.values():
@@ -57,7 +57,7 @@ class RenewalThreads(Renewals[Grant]):
             self._mark_left()
 
     def _serve(self, lane: Lane) -> None:
-        while plan := self._requests[lane].get():
+        while (plan := self._requests[lane].get()) and self.process.is_current:
             self._calls.run(plan)
 
     def _give_way(self) -> None:
@@ -99,9 +99,13 @@ class WorkerView(Generic[G]):
     def problem(self) -> ClusterKitError | None:
         """The error of the worker's last request, or None if that request succeeded.
 
-        The worker keeps retrying by itself. In the child of a fork, the value is a Forked error.
+        The worker keeps retrying by itself, unless the code is `stopped`: then it ends although the program
+        has not told it to leave. In the child of a fork, the value is a Forked error.
         """
-        return self._known.problem if self._process.is_current else Forked("this Worker")
+        if not self._process.is_current:
+            return Forked("this Worker")
+        self._look()
+        return self._known.duty.problem or self._known.problem
 
     @property
     def has_left(self) -> bool:
@@ -109,7 +113,7 @@ class WorkerView(Generic[G]):
 
         Raises Forked in the child of a fork.
         """
-        self._process.require("this Worker")
+        self._require_process()
         return self._known.left.is_set()
 
     def grants(self) -> dict[str, G]:
@@ -117,7 +121,7 @@ class WorkerView(Generic[G]):
 
         It sends no request. Raises Forked in the child of a fork.
         """
-        self._process.require("this Worker")
+        self._require_process()
         return {grant.partition: grant for grant in self._known.callbacks.grants() if grant.held}
 
     def holds(self, partition: str) -> bool:
@@ -125,9 +129,16 @@ class WorkerView(Generic[G]):
 
         It sends no request. Raises Forked in the child of a fork.
         """
-        self._process.require("this Worker")
+        self._require_process()
         grant = self._known.callbacks.grant(partition)
         return grant is not None and grant.held
+
+    def _look(self) -> None:
+        """Brings the worker's state up to date."""
+
+    def _require_process(self) -> None:
+        self._process.require("this Worker")
+        self._look()
 
     def _begin(self, is_closed: bool) -> None:
         # Also if it has not joined yet: all children would be one run, and hold the same partitions.

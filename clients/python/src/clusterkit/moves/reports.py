@@ -9,6 +9,7 @@ import secrets
 import time
 from collections.abc import Callable
 
+from clusterkit.background.duty import Duty
 from clusterkit.clock import lease_clock
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.followed_map import FollowedMap
@@ -50,6 +51,9 @@ class Reports:
         self._is_starting = True
         self._may_be_known = False  # A report may have been accepted, so the run must sign off.
         self._start_pause = _MIN_START_PAUSE
+        self._is_dismissed = False  # The program has closed the shard.
+        what = f"the reports of the shard of {service}"
+        self.duty = Duty(what, lambda: not self._is_dismissed, wind_up=self._sign_off)
 
     def read_node_id(self) -> Plan[str]:
         """Returns the ID of the node at the first address, or raises ClusterKitError."""
@@ -95,6 +99,10 @@ class Reports:
 
     def close(self) -> None:
         """Ends the local routes and cancels all calls at once. live() then signs off."""
+        self._is_dismissed = True
+        self._stop_serving()
+
+    def _stop_serving(self) -> None:
         self.router.is_closed = True
         self.table.close()
         self._changed.notify()
@@ -161,15 +169,19 @@ class Reports:
             _log.error("the node refuses the reports of the service %s: %s", self._service, error)
 
     def _end(self) -> Plan[None]:
-        self.close()
+        yield from self._sign_off()
+        while not self.table.is_idle:
+            yield Until(self._changed, lambda: self.table.is_idle, None)
+
+    def _sign_off(self) -> Plan[None]:
+        self._stop_serving()
         if self._may_be_known:
+            self._may_be_known = False
             try:
                 yield from self._home.ask(0, Request("DELETE", self._target), _SIGN_OFF_TIMEOUT)
             except (NoAnswer, Refused) as failure:
                 message = "the service %s has not signed off, so other owners take over in a few seconds: %s"
                 _log.warning(message, self._service, failure)
-        while not self.table.is_idle:
-            yield Until(self._changed, lambda: self.table.is_idle, None)
 
     def _wait(self, is_met: Callable[[], bool], deadline: float) -> Plan[None]:
         while not is_met() and (left := deadline - time.monotonic()) > 0:

@@ -133,7 +133,7 @@ class Shard(ShardView):
         ended = self._ended = threading.Event()
         calls = Calls(self._calls.access)  # The sign-off needs a connection while the client is closing.
         try:
-            calls.run(self._reports.live())
+            calls.run(self._reports.duty.guard(self._reports.live()))
         finally:
             calls.close()
             ended.set()

@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping
 
 from clusterkit.access import Access
 from clusterkit.addresses import checked_address
+from clusterkit.background.duty import Duty
 from clusterkit.calls import Calls
 from clusterkit.cluster_map import Node, node_of
 from clusterkit.errors import ClusterKitError
@@ -45,7 +46,8 @@ class Home:
         """Once, before the calls below. `follow` gets every map that is newer than the last one."""
         self._follow = follow
         self._refresh(0)
-        plan = keep_up(self._node, lambda: self._position, self._take_in_plan)
+        polls = keep_up(self._node, lambda: self._position, self._take_in_plan)
+        plan = Duty("the updates of the store's partition map").guard(polls)
         self._watcher = threading.Thread(
             target=self._calls.run, args=(plan,), name="clusterkit-store-events", daemon=True
         )

@@ -5,10 +5,10 @@ A ThreadPoolExecutor takes no work once the main thread has ended, while the app
 
 from __future__ import annotations
 
+import queue
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
-from queue import SimpleQueue
 from typing import TypeVar
 
 T = TypeVar("T")
@@ -20,7 +20,7 @@ class Lane:
     def __init__(self, threads: int) -> None:
         self._max_threads = threads
         self._threads: list[threading.Thread] = []
-        self._work: SimpleQueue[Callable[[], None] | None] = SimpleQueue()
+        self._work: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
 
     def run(self, call: Callable[[], T]) -> Future[T]:
         future: Future[T] = Future()

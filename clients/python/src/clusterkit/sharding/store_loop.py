@@ -27,7 +27,9 @@ class StoreLoop:
     def __init__(self) -> None:
         self.process = Process()
         # A child of a fork shares an epoll with its parent, and would change it when it collects the loop.
-        self._loop = asyncio.SelectorEventLoop(selectors.PollSelector())
+        # eventlet removes PollSelector, and its default has neither an epoll nor a limit on descriptors.
+        selector = getattr(selectors, "PollSelector", selectors.DefaultSelector)
+        self._loop = asyncio.SelectorEventLoop(selector())
         self._end = asyncio.Event()
         self._ending = threading.Lock()  # This is held while something is given to the loop.
         self._has_ended = False
