@@ -107,13 +107,14 @@ class FailoverTest(Story):
     def test_a_task_knows_itself_from_its_first_step(self) -> None:
         calls = Calls(Access())
 
-        async def work() -> None:
+        def work():
             self.assertTrue(calls.is_in_task)
+            yield from ()
 
         async def story() -> None:
             if sys.version_info >= (3, 12):
                 asyncio.get_running_loop().set_task_factory(asyncio.eager_task_factory)
-            await calls.start(work(), "work")
+            await calls.start(work(), "work", self.fail)
 
         asyncio.run(story())
 

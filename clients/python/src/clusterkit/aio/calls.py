@@ -6,13 +6,13 @@ import asyncio
 import inspect
 import math
 import weakref
-from collections.abc import Coroutine
-from typing import Any, TypeVar
+from collections.abc import Callable
+from typing import TypeVar
 
 from clusterkit.access import Access
 from clusterkit.aio.job import Job, Run
 from clusterkit.aio.on_loop import OnLoop
-from clusterkit.aio.tasks import Task, wait_until
+from clusterkit.aio.tasks import Task, entered, wait_until
 from clusterkit.aio.timer import resolve
 from clusterkit.background.duty import Duty, Followed
 from clusterkit.errors import Closed
@@ -105,9 +105,18 @@ class Calls:
             here.contenders.discard(ended)
             resolve(ended)
 
-    def start(self, work: Coroutine[Any, Any, None], name: str) -> Task[None]:
-        """Returns a task for `work`, which begins only after this call has returned."""
-        return self._here().keep(Task(work, name=name))
+    def start(self, plan: Plan[None], name: str, on_cancelled: Callable[[], object]) -> Task[None]:
+        """Returns a task for a plan. It calls `on_cancelled` also if it is discarded with its loop."""
+
+        async def work() -> None:
+            try:
+                await asyncio.sleep(0)
+                await self.run(plan)
+            except (asyncio.CancelledError, GeneratorExit):
+                on_cancelled()
+                raise
+
+        return self._here().keep(entered(work(), name))
 
     def start_job(self, plan: Plan[None], name: str, duty: Duty, run: Run | None = None) -> Job:
         """Runs a plan in the background, with `run` in the place of run()."""

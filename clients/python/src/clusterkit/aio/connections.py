@@ -55,7 +55,7 @@ class Connections:
     async def ask(self, address: Address, request: Request, timeout: float) -> Answer:
         """Raises NoAnswer. A cancellation closes the connection, so no later request gets this response."""
         progress = _Progress()
-        task = entered(partial(self._ask, address, request, progress), "clusterkit-request")
+        task = entered(self._ask(address, request, progress), "clusterkit-request")
         self._busy.add(task)
         task.add_done_callback(self._busy.discard)
         try:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from functools import partial
 
 from clusterkit.aio.on_loop import EXIT_TIMEOUT, OnLoop
 from clusterkit.aio.tasks import Task, entered
@@ -40,7 +39,7 @@ class Job:
         """Runs the plan on the running event loop."""
         self._here, self._is_interrupted = here, False
         self._jobs.add(self)
-        self.task = here.keep(entered(partial(self._perform, plan), self._name))
+        self.task = here.keep(entered(self._perform(plan), self._name))
 
     def is_running(self) -> bool:
         """Returns whether the job runs in this process, or will after an interruption."""
@@ -63,8 +62,9 @@ class Job:
         if not self._here.loop.is_closed():
             self._here.loop.call_later(_RESTART_DELAY, self._carry_on_after, self.task)
         if self._duty.is_needed():
+            later = self._log_later(self.task)
             with suppress(RuntimeError):  # Without a thread, the line waits for the next use of the client.
-                schedulers.get().start("clusterkit-log", lambda _: self._log_later())
+                schedulers.get().start("clusterkit-log", lambda _: later)
 
     def report_pause(self) -> None:
         """Reports work whose loop is open but does not run, and which continues if that loop runs again."""
@@ -86,9 +86,9 @@ class Job:
         elif self.is_running():
             self.carry_on(self._here, self._here.is_ending)
 
-    def _log_later(self) -> Sleeps:
+    def _log_later(self, task: Task[None]) -> Sleeps:
         yield lease_clock() + _LOG_DELAY, 0.0
-        if self._here.process.is_current:
+        if task is self.task and self._here.process.is_current:
             self._duty.log_interruption()
 
     async def _perform(self, plan: Plan[None]) -> None:

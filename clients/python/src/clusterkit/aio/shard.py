@@ -8,7 +8,7 @@ from functools import partial
 
 from clusterkit.aio.calls import Calls
 from clusterkit.aio.job import Job
-from clusterkit.aio.tasks import Task
+from clusterkit.aio.tasks import entered
 from clusterkit.followed_map import FollowedMap
 from clusterkit.moves.call_table import ListedCall, current_call
 from clusterkit.moves.callbacks import require_async, require_finished
@@ -102,7 +102,7 @@ class Shard(ShardView):
         return self._reports.router.is_closed and (self._job is None or self._job.task.done())
 
     def _launch(self, call: ListedCall) -> Callable[[], object]:
-        task = Task(self._run(call), name=f"clusterkit-{call.callback}")
+        task = entered(self._run(call), f"clusterkit-{call.callback}")
         task.add_done_callback(partial(self._end, call))
         if call.callback == "merge":
             return task.cancel
@@ -110,6 +110,7 @@ class Shard(ShardView):
         return lambda: None
 
     async def _run(self, call: ListedCall) -> None:
+        await asyncio.sleep(0)
         current_call.set(call)
         require_finished(await self._callbacks[call.callback](*call.arguments))
 

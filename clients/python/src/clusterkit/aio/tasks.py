@@ -24,12 +24,11 @@ class Task(asyncio.Task[T]):
         """Keeps asyncio from logging a task that was pending at the exit. The client reports other ends."""
 
 
-def entered(work: Callable[[], Coroutine[Any, Any, T]], name: str) -> Task[T]:
-    """Returns a task for a coroutine that begins with `await asyncio.sleep(0)`, and has got that far.
+def entered(coroutine: Coroutine[Any, Any, T], name: str) -> Task[T]:
+    """Returns a task for a coroutine that begins with `await asyncio.sleep(0)`, and runs it that far.
 
     Its handlers therefore see even the earliest cancellation, and Python never calls it "never awaited".
     """
-    coroutine = work()
     coroutine.send(None)
     return Task(coroutine, name=name)
 

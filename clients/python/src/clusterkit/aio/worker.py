@@ -107,7 +107,7 @@ class RenewalTasks(Renewals[Grant]):
         task.cancel()
 
     def _start_request(self, lane: Lane, plan: Plan[None]) -> None:
-        self._start_task(plan, "clusterkit-renewal", partial(self._post, partial(self._abandoned, lane)))
+        self.calls.start(plan, "clusterkit-renewal", partial(self._post, partial(self._abandoned, lane)))
 
     def _start_callback(self, plan: Plan[None]) -> None:
         def start_unless_begun() -> None:
@@ -115,14 +115,7 @@ class RenewalTasks(Renewals[Grant]):
             if inspect.getgeneratorstate(plan) == inspect.GEN_CREATED:
                 self._start_callback(plan)
 
-        self._start_task(plan, "clusterkit-callback", start_unless_begun)
-
-    def _start_task(self, plan: Plan[None], name: str, on_cancelled: Callable[[], None]) -> None:
-        def done(task: asyncio.Task[None]) -> None:
-            if task.cancelled() and self.process.is_current and not self.calls.closed:
-                on_cancelled()
-
-        self.calls.start(self.calls.run(plan), name).add_done_callback(done)
+        self.calls.start(plan, "clusterkit-callback", partial(self._post, start_unless_begun))
 
 
 class Worker(WorkerView[Grant]):
