@@ -3,7 +3,7 @@ project(sink-file-c LANGUAGES C)
 find_package(ClusterKit REQUIRED)
 
 # CHECK: ctest runs `clusterkit check-plugin` on it with these options. Change them when the plugin's options change.
-# It looks for events in {file}, in the order of their bytes. For a database, use {dir}/NAME.
+# It looks for events in {file}, or at the HTTP server {url}. {dir}/NAME is a file that it does not search.
 clusterkit_add_plugin(sink-file-c KIND sink SOURCES sink-file-c.c CHECK --set path={file})
 
 # The daemon finds the plugin and takes the sample section. Nothing is started, and no event is delivered.

@@ -1,9 +1,10 @@
 cmake_minimum_required(VERSION 3.25)
 project(sink-file LANGUAGES CXX)
+# For a sink that calls its node, add COMPONENTS client here, and LIBRARIES ClusterKit::client below.
 find_package(ClusterKit REQUIRED)
 
 # CHECK: ctest runs `clusterkit check-plugin` on it with these options. Change them when the plugin's options change.
-# It looks for events in {file}, in the order of their bytes. For a database, use {dir}/NAME.
+# It looks for events in {file}, or at the HTTP server {url}. {dir}/NAME is a file that it does not search.
 clusterkit_add_plugin(sink-file KIND sink SOURCES sink-file.cpp CHECK --set path={file})
 
 # The daemon finds the plugin and takes the sample section. Nothing is started, and no event is delivered.

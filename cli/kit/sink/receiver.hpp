@@ -33,6 +33,9 @@ class Receiver {
   int requests() const { return requests_; }
   // Returns the content of the file, followed by the requests that got a 200.
   std::string taken() const;
+  // Returns whether the only receiver is a file that is not text, such as a database. Its bytes say neither
+  // when an event has arrived, nor in which order.
+  bool isBinaryFile() const { return !usesServer() && taken().contains('\0'); }
 
  private:
   struct Client {

@@ -110,6 +110,7 @@ const Delivery& SinkClient::deliverFirst() {
 
 // The wait tells a filter from a sink that acknowledges too early.
 bool SinkClient::passesOn(const Delivery& acknowledged) {
+  if (receiver_->isBinaryFile()) return false;
   mustArrive_ = instance_.loop().runUntil([&] { return hasArrived(acknowledged); }, std::chrono::seconds(1));
   return mustArrive_;
 }
@@ -126,7 +127,7 @@ void SinkClient::respond(Delivery& delivery, Reply reply, const std::string& tex
   const std::string event = "event " + std::to_string(delivery.seq);
   if (delivery.answered.exchange(true)) return breach("the sink completed " + event + " twice");
   delivery.event.revoke();
-  if (reply == Reply::Done && delivery.isUsual && receiver_->used()) {
+  if (reply == Reply::Done && delivery.isUsual && receiver_->used() && !receiver_->isBinaryFile()) {
     if (hasArrived(delivery))
       mustArrive_ = true;
     else if (mustArrive_)

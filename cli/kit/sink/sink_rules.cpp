@@ -59,7 +59,9 @@ void answers(Trial& trial) {
   trial.loop().runFor(50ms);  // A second result would arrive in this time.
 }
 
-void expectInOrder(const std::vector<std::uint64_t>& acknowledged, const std::string& taken) {
+void expectTaken(const std::vector<std::uint64_t>& acknowledged, const Receiver& receiver) {
+  const std::string taken = receiver.taken();
+  const bool showsOrder = !receiver.isBinaryFile();
   std::size_t lastAt = 0;
   std::uint64_t lastSeq = 0;
   for (const std::uint64_t seq : acknowledged) {
@@ -68,26 +70,27 @@ void expectInOrder(const std::vector<std::uint64_t>& acknowledged, const std::st
       breach("the receiver has lost event " + std::to_string(seq) + " after it was acknowledged");
       continue;
     }
-    if (at < lastAt)
+    if (showsOrder && at < lastAt)
       breach("the receiver has event " + std::to_string(seq) + " before event " + std::to_string(lastSeq));
     lastAt = at;
     lastSeq = seq;
   }
 }
 
-// Judges a sink whose first acknowledged event has not arrived. One that holds events in a buffer, or loses
-// only some, shows a subject by the time it is destroyed. One that renders a state never does.
-[[noreturn]] void judgeUnseen(std::unique_ptr<SinkClient> sink, const std::string& takenAtStart) {
+// Judges a sink whose first acknowledged event was not seen. One that writes a database, holds events in a
+// buffer or loses only some shows a subject once it is destroyed. One that renders a state never does.
+void judgeAtEnd(std::unique_ptr<SinkClient> sink, const std::string& takenAtStart) {
   const std::vector<std::uint64_t> acknowledged = sink->acknowledged();
   const bool readsNode = sink->readsNode();
   const std::shared_ptr<const Receiver> receiver = sink->keepReceiver();
   sink.reset();
   const std::string taken = receiver->taken();
+  const bool namesEvents = std::ranges::any_of(
+      acknowledged, [&](std::uint64_t seq) { return taken.contains(TestEvent::subjectOf(seq)); });
+  if (namesEvents && receiver->isBinaryFile()) return expectTaken(acknowledged, *receiver);
   const std::string missing = "the sink acknowledged event " + std::to_string(acknowledged.front()) +
                               ", and the receiver has not taken it";
-  if (std::ranges::any_of(acknowledged,
-                          [&](std::uint64_t seq) { return taken.contains(TestEvent::subjectOf(seq)); }))
-    fail(missing);
+  if (namesEvents) fail(missing);
   if (readsNode || taken != takenAtStart)
     skip("the sink's output names no event, as when it renders a state, so the kit cannot look for losses");
   fail(missing + "; if the sink leaves out " + TestEvent::Plan().type +
@@ -104,8 +107,10 @@ void delivers(Trial& trial) {
   const bool passesOn = sink->passesOn(first);
   for (int i = 1; i < 20; ++i) expectDone(sink->deliver(sink->nextEvent()));
   sink->deliverBatch();
-  if (!passesOn) judgeUnseen(std::move(sink), takenAtStart);
-  expectInOrder(sink->acknowledged(), sink->receiver().taken());
+  if (passesOn)
+    expectTaken(sink->acknowledged(), sink->receiver());
+  else
+    judgeAtEnd(std::move(sink), takenAtStart);
 }
 
 void oddEvents(Trial& trial) {
@@ -209,8 +214,8 @@ constexpr Rule kSinkRules[] = {
     {401, "sink-answers", "Every event gets one result, and is not read past its end or after the result.",
      answers},
     {402, "sink-delivers",
-     "The receiver has each event when the sink acknowledges it, and has them in order. For a database or "
-     "another file that is no log, use {dir}/NAME instead of {file}.",
+     "The receiver has each event when the sink acknowledges it, and has them in order. For a file that need "
+     "not keep each event, use {dir}/NAME instead of {file}.",
      delivers},
     {403, "sink-odd-events", "Events that are large, repeated or of an unknown type get a result, too.",
      oddEvents},

@@ -60,6 +60,10 @@ impl Event {
     }
 }
 
+/// `Config::text` has these names without an option: the node's ID, and the address of its HTTP API.
+pub const NODE_ID: &str = "node.id";
+pub const NODE_LOCAL_ADDRESS: &str = "node.local_address";
+
 /// The sink's section, checked against its options.
 #[repr(C)]
 pub struct Config {

@@ -54,6 +54,12 @@ class Verdicts(Case):
                 ended = run(*self.sink(script), "--rule", "sink-delivers")
                 self.assertRegex(ended.stdout, f"FAILED   402 .*{reason}")
 
+    def test_a_binary_file_must_have_every_event_in_any_order(self) -> None:
+        prepend = r'touch "$1"; { printf "\0"; cat - "$1"; } >"$1.new"; mv "$1.new" "$1"'
+        self.assertIn("passed   402", run(*self.sink(prepend), "--rule", "sink-delivers").stdout)
+        ended = run(*self.sink(f'[ "$CLUSTERKIT_EVENT_SEQ" != 7 ] || exit 0; {prepend}'), "--rule", "sink-delivers")
+        self.assertIn("FAILED   402 sink-delivers: the receiver has lost event 7 after", ended.stdout)
+
     def test_a_sink_that_always_retries_fails_once_with_its_own_reason(self) -> None:
         ended = run(*self.sink("echo the database is down >&2; exit 75"), "--json", "--timeout", "20s",
                     "--skip", "create-destroy")
