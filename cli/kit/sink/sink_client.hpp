@@ -57,8 +57,8 @@ class SinkClient {
   // Delivers ordinary events until the sink acknowledges one, has given up three, or has asked for retries
   // for a few seconds. Returns the last delivery.
   const Delivery& deliverFirst();
-  // Returns whether the receiver shows this acknowledged event soon. If it does, it must have every event that
-  // is acknowledged from now on.
+  // Returns whether the receiver shows this acknowledged event soon. If it does, it must have every event
+  // that is acknowledged from now on.
   bool passesOn(const Delivery& acknowledged);
   // Returns the sequence numbers of the ordinary events that the sink has acknowledged, in their order.
   std::vector<std::uint64_t> acknowledged() const;
