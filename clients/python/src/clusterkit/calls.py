@@ -16,7 +16,7 @@ from clusterkit.background.scheduler import Scheduler, schedulers
 from clusterkit.clock import lease_clock
 from clusterkit.connections import Connections
 from clusterkit.errors import Closed
-from clusterkit.forks import PerProcess, Process
+from clusterkit.forks import Daemon, PerProcess, Process
 from clusterkit.plans import (
     AfterClose,
     Ask,
@@ -109,7 +109,7 @@ class Calls:
             if follower.thread is None or followed.has_stopped:
                 self.run(followed.read())
                 keep_up = partial(self.run, followed.guard(followed.keep_up()))
-                thread = threading.Thread(target=keep_up, name="clusterkit-events", daemon=True)
+                thread = Daemon(keep_up, "clusterkit-events")
                 thread.start()
                 follower.thread = thread
 

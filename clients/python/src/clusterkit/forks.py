@@ -1,6 +1,7 @@
 """Separates the state of a parent from that of its forked child.
 
-The child has copies of all objects and shares the sockets, but has none of the other threads.
+The child has copies of all objects and shares the sockets, but has none of the other threads. Only green
+threads, such as those of gevent, continue there.
 """
 
 from __future__ import annotations
@@ -8,6 +9,8 @@ from __future__ import annotations
 import contextlib
 import os
 import socket
+import threading
+import time
 import weakref
 from collections.abc import Callable
 from typing import Generic, Protocol, TypeVar
@@ -51,9 +54,9 @@ def disown_at_fork(holder: HasSockets) -> None:
 
 def close_inherited(inherited: socket.socket | None) -> None:
     """Closes the child's descriptor without sending anything, so the parent keeps the connection."""
-    if inherited is not None and inherited.fileno() >= 0:
+    if inherited is not None:
         with contextlib.suppress(OSError):  # The program may have closed it by its number.
-            os.close(inherited.detach())
+            inherited.close()
 
 
 class Process:
@@ -76,6 +79,26 @@ class Process:
         """Raises Forked in a child that continues a call of its parent, whose outcome it cannot know."""
         if not self.is_current:
             raise Forked("a call that was under way", Outcome.UNKNOWN)
+
+
+class Daemon(threading.Thread):
+    """A thread that does not keep the process from exiting."""
+
+    def __init__(self, work: Callable[[], object], name: str) -> None:
+        super().__init__(target=work, name=name, daemon=True)
+        self._creator = Process()
+
+    def start(self) -> None:
+        """Lets gevent finish the start, or else a fork that follows at once would print an AssertionError."""
+        super().start()
+        if threading.get_ident() == threading.main_thread().ident:
+            time.sleep(0)
+
+    def run(self) -> None:
+        """Never ends as a green thread of a child, where `threading` has forgotten it and would raise."""
+        super().run()
+        if not self._creator.is_current and self not in threading.enumerate():
+            threading.Event().wait()
 
 
 class PerProcess(Generic[T]):

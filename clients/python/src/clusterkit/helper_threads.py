@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import socket
-import threading
 import time
 from collections.abc import Callable, Hashable
 from concurrent.futures import Future
@@ -11,7 +10,7 @@ from functools import partial
 from typing import Any, Generic, TypeVar
 
 from clusterkit.addresses import Address
-from clusterkit.forks import PerProcess
+from clusterkit.forks import Daemon, PerProcess
 
 T = TypeVar("T")
 
@@ -63,8 +62,8 @@ class HelperThreads(Generic[T]):
         if call is not None and (not call.future.done() or self._is_kept(call)):
             return call
         call = HelperCall()
-        try:  # A daemon thread does not keep the process from exiting.
-            threading.Thread(target=call.run, args=(function,), name=self._name, daemon=True).start()
+        try:
+            Daemon(partial(call.run, function), self._name).start()
         except RuntimeError:  # The interpreter is exiting, or the system has no thread left.
             call.run(function)
         calls[key] = call

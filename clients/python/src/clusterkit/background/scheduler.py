@@ -20,7 +20,7 @@ from typing import TypeAlias
 
 from clusterkit.background.timetable import Timetable
 from clusterkit.clock import lease_clock, next_check
-from clusterkit.forks import PerProcess, Process
+from clusterkit.forks import Daemon, PerProcess, Process
 
 _IDLE_TIMEOUT = 12.0  # A thread ends after this many seconds without a job, unless it is in the reserve.
 _LINGER = 0.5  # All threads end this many seconds after the last job.
@@ -48,9 +48,9 @@ class Job:
 Inbox: TypeAlias = "queue.SimpleQueue[Job | None]"
 
 
-class _Worker(threading.Thread):
+class _Worker(Daemon):
     def __init__(self, work: Callable[[_Worker], None]) -> None:
-        super().__init__(target=work, args=(self,), name="clusterkit-idle", daemon=True)
+        super().__init__(lambda: work(self), "clusterkit-idle")
         self.bell = threading.Lock()  # The thread waits for it at its start, and while it is idle.
         self.bell.acquire()
         self.stuck_at = math.inf  # It is finite while the thread runs a job outside blocking().
@@ -118,7 +118,7 @@ class Scheduler:
     def _start_timer(self) -> None:
         first = _Worker(self._work)
         first.start()
-        timer = threading.Thread(target=self._keep_time, args=(first,), name="clusterkit-timer", daemon=True)
+        timer = Daemon(lambda: self._keep_time(first), "clusterkit-timer")
         try:
             timer.start()
         except RuntimeError:
@@ -137,6 +137,8 @@ class Scheduler:
                 if self._job_count == 0 and self._retire():
                     return
                 woken = None
+            if not self.process.is_current:  # A green thread outlives a fork.
+                return
             with self._mutex:
                 seconds = self._check(woken, lease_clock())
 

@@ -10,7 +10,7 @@ import time
 from collections import deque
 from collections.abc import Callable
 
-from clusterkit.forks import Process
+from clusterkit.forks import Daemon, Process
 
 _PAUSE = 1.0  # seconds, after the system has refused a thread
 # Jobs that give way use 1/16 of a core together, because a busy machine grants the process only a fraction.
@@ -62,7 +62,7 @@ class Threads:
                 if not self._jobs or not self._process.is_current:
                     return
             try:
-                threading.Thread(target=self._work, name="clusterkit-callback", daemon=True).start()
+                Daemon(self._work, "clusterkit-callback").start()
             except RuntimeError as error:
                 _log.error("a callback of a worker has to wait for a thread: %s", error)
                 time.sleep(_PAUSE)

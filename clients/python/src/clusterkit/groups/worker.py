@@ -13,6 +13,7 @@ from clusterkit.access import Access
 from clusterkit.calls import Calls
 from clusterkit.clock import lease_clock
 from clusterkit.errors import Closed, ClusterKitError, Forked
+from clusterkit.forks import Daemon
 from clusterkit.groups.callbacks import UserFunctions
 from clusterkit.groups.grant import G, Grant
 from clusterkit.groups.renewals import Lane, Renewals
@@ -44,7 +45,7 @@ class RenewalThreads(Renewals[Grant]):
     def start(self) -> None:
         lanes: list[Callable[[], None]] = [partial(self._serve, lane) for lane in self._requests]
         for target in [*lanes, self.threads.serve, self._live]:
-            threading.Thread(target=target, name="clusterkit-worker", daemon=True).start()
+            Daemon(target, "clusterkit-worker").start()
 
     def _live(self) -> None:
         try:

@@ -10,6 +10,7 @@ from typing import Protocol
 from clusterkit.calls import Calls
 from clusterkit.errors import Closed
 from clusterkit.followed_map import FollowedMap
+from clusterkit.forks import Daemon
 from clusterkit.moves.call_table import Launch, ListedCall, current_call
 from clusterkit.moves.callbacks import require_blocking, require_finished
 from clusterkit.moves.reports import Reports
@@ -103,7 +104,7 @@ class Shard(ShardView):
             node_id = self._calls.run(self._reports.read_node_id())
             self._calls.follow(self._reports.followed)
             self._reports.router.node_id = node_id
-            threading.Thread(target=self._live, name="clusterkit-shard", daemon=True).start()
+            Daemon(self._live, "clusterkit-shard").start()
             self._calls.run(self._reports.await_admission())
         except BaseException:
             self.close()
@@ -141,7 +142,7 @@ class Shard(ShardView):
     def _launch(self, call: ListedCall) -> Callable[[], object]:
         canceled = threading.Event()
         name = f"clusterkit-{call.callback}"
-        threading.Thread(target=self._run, args=(call, canceled), name=name, daemon=True).start()
+        Daemon(lambda: self._run(call, canceled), name).start()
         return canceled.set
 
     def _run(self, call: ListedCall, canceled: threading.Event) -> None:
