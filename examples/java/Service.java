@@ -10,6 +10,7 @@ import java.math.BigInteger;
 import java.net.*;
 import java.nio.channels.SocketChannel;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.util.*;
@@ -22,6 +23,8 @@ public class Service {
   static final String SERVICE = "greeter";
   static final String FORWARDED = "X-Greeter-Forwarded";
   static final String TOKEN = env("CLUSTERKIT_TOKEN", "").trim();
+  // The run identifies this process. Its deregistration then spares a successor, and ends no maintenance.
+  static final String RUN = Long.toHexString(new SecureRandom().nextLong());
   // The first address is the node next to this program. The instance is registered there.
   static final List<String> NODES = Arrays.stream(env("CLUSTERKIT_ADDRESS", "127.0.0.1:8080").split(","))
       .map(address -> (address.contains("://") ? "" : "http://") + address.trim()).toList();
@@ -207,7 +210,7 @@ public class Service {
   }
 
   static Map<String, String> nodeHeaders() {
-    var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
+    var headers = new HashMap<>(Map.of("Content-Type", "application/json", "X-ClusterKit-Run", RUN));
     if (!TOKEN.isEmpty()) headers.put("Authorization", "Bearer " + TOKEN);
     return headers;
   }

@@ -1,6 +1,6 @@
 // An HTTP service that registers with ClusterKit, follows its other instances, and routes requests by key.
 // Usage: node service.mjs HOST PORT
-import { hash } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
 import { ALL } from 'node:dns';
 import { once } from 'node:events';
 import http from 'node:http';
@@ -12,6 +12,8 @@ const SERVICE = 'greeter';
 const FORWARDED = 'x-greeter-forwarded';
 const TOKEN = process.env.CLUSTERKIT_TOKEN?.trim();
 const AUTHORIZATION = TOKEN ? { Authorization: `Bearer ${TOKEN}` } : undefined;
+// The run identifies this process. Its deregistration then spares a successor, and ends no maintenance.
+const RUN = { 'X-ClusterKit-Run': randomBytes(8).toString('hex') };
 // The first address is the node next to this program. The instance is registered there.
 const NODES = (process.env.CLUSTERKIT_ADDRESS || '127.0.0.1:8080').split(',')
   .map((address) => (address.includes('://') ? '' : 'http://') + address.trim());
@@ -66,7 +68,7 @@ async function send(method, url, { body, headers, timeout }) {
 async function call(method, url, { body, headers, timeout = 3000, allow = [] } = {}) {
   const { status, text, headers: received } = await send(method, url, {
     body: body && JSON.stringify(body),
-    headers: { 'Content-Type': 'application/json', ...AUTHORIZATION, ...headers },
+    headers: { 'Content-Type': 'application/json', ...AUTHORIZATION, ...RUN, ...headers },
     timeout,
   });
   if (status !== 200 && !allow.includes(status)) throw new Error(`${status} ${text}`);

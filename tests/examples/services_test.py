@@ -162,10 +162,14 @@ def run(cluster: Greeters, node_program: str, java_program: str) -> None:
         machine.start_node()
     wait_for("the instances pass", lambda: cluster.listed() == [java, nodejs, other], 60)
 
-    step("SIGTERM deregisters an instance.")
+    step("SIGTERM deregisters an instance, which stays listed only until its maintenance ends.")
     for address in java, nodejs:
+        first.cli("service", "maintenance", "greeter", "--id", address)
         cluster.instances[address].terminate()
     assert [cluster.instances.pop(address).wait(30) for address in (java, nodejs)] == [143, 0]
+    assert cluster.listed("") == [java, nodejs, other]
+    for address in java, nodejs:
+        first.cli("service", "resume", "greeter", "--id", address)
     assert cluster.listed("") == [other]
     step("Done.")
 
