@@ -169,7 +169,6 @@ class ClosedLoopTest(AsyncioRunTest):
     def first(self, work):
         self.enterContext(warnings.catch_warnings(action="ignore", category=ResourceWarning))
         self.addCleanup(gc.collect)  # The transports of such a loop cannot be closed.
-        self.addCleanup(delattr, self, "cluster")
         loop = asyncio.new_event_loop()
         try:
             return loop.run_until_complete(work)
