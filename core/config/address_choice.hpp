@@ -27,7 +27,8 @@ class AddressChoice {
 
   // Starts the selection anew for the node with this data directory and these seeds.
   void consider(const std::filesystem::path& dataDir, std::vector<Address> seeds);
-  // Returns the addresses that the node's next start should prefer.
+  // Returns the addresses that the node's next start should prefer. They include the former ones that the
+  // machine lacks, because the selected ones may only stand in for them until DHCP responds.
   std::set<std::string> toKeep() const;
 
  private:
@@ -36,8 +37,6 @@ class AddressChoice {
   std::vector<Address> unresolvedSeeds_;
   KnownAddresses known_;
   std::set<std::string> selected_;
-  // One of the selected addresses may only stand in for a former one that DHCP has not assigned yet.
-  bool hasStandIn_ = false;
 };
 
 }  // namespace clusterkit

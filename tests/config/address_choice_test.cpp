@@ -74,6 +74,7 @@ TEST_F(SeveralAddresses, AMemberKeepsItsAddressWhileTheMachineHasIt) {
   EXPECT_EQ(start({{"10.0.0.7", kExtra, 5}}), "10.0.0.7");
   EXPECT_EQ(start({{"10.0.0.99", kOrdinary, 1}, {"10.0.0.7", kExtra, 5}}), "10.0.0.7");
   EXPECT_EQ(start({{"10.0.0.8", kOrdinary, 5}}), "10.0.0.8");
+  EXPECT_EQ(start({{"10.0.0.7", kOrdinary, 9}, {"10.0.0.8", kOrdinary, 5}}), "10.0.0.8");
   EXPECT_EQ(start({{"10.0.0.7", kOrdinary, 1}, {"10.0.0.8", kOrdinary, 5}}), "10.0.0.8");
   selector_ = "10.0.0.7/32";
   EXPECT_EQ(start(addresses_), "10.0.0.7");
@@ -81,20 +82,41 @@ TEST_F(SeveralAddresses, AMemberKeepsItsAddressWhileTheMachineHasIt) {
 
 TEST_F(SeveralAddresses, AStartBeforeDhcpDoesNotReplaceTheFormerAddress) {
   const AssignedAddress own{"10.0.0.7", kOrdinary, 5};
-  EXPECT_EQ(start({own}), "10.0.0.7");
   for (const AssignedAddress& early : {AssignedAddress{"10.0.0.99", kExtra, 1}, {"fd00::7", kOrdinary, 1}}) {
+    EXPECT_EQ(start({own}), "10.0.0.7");
     EXPECT_EQ(start({early}), early.text);
     EXPECT_EQ(start({early, own}), "10.0.0.7");
   }
+  selector_ = "fd00::/64";
+  seeds_ = "[fd00::1]:8080";
+  const AssignedAddress slaac{"fd00::5054:1", kOrdinary, 1}, leased{"fd00::1", kOrdinary, 5};
+  EXPECT_EQ(start({slaac, leased}), "fd00::1");
+  EXPECT_EQ(start({slaac}), "fd00::5054:1");
+  EXPECT_EQ(start({slaac, leased}), "fd00::1");
 }
 
-TEST_F(SeveralAddresses, WithoutARecordedChoiceTheTransportsAddressIsTheFormerOne) {
-  addresses_ = {{"fd00::1", kOrdinary, 1}, {"fd00::7", kOrdinary, 5}};
-  for (const auto& options : std::vector<std::map<std::string, std::string>>{
-           {{"listen", "[fd00::7]:9080"}}, {{"listen", "[::]:9080"}, {"advertise", "[fd00::7]"}}}) {
-    record_.transportOptions.values = options;
+TEST_F(SeveralAddresses, AnInterfaceMeansIpv4AlsoInAClusterOnIpv6) {
+  seeds_ = "[fd00::7]:8080";
+  selector_ = "fd00::/64";
+  EXPECT_EQ(start({{"fd00::7", kOrdinary, 1}, {"10.0.0.7", kOrdinary, 5}}), "fd00::7");
+  selector_ = "eth0";
+  EXPECT_EQ(start(addresses_), "10.0.0.7");
+}
+
+TEST_F(SeveralAddresses, TheRecordStaysSmallIfEachBootBringsAnotherAddress) {
+  for (int boot = 1; boot <= 40; ++boot) {
+    start({{"10.0.0." + std::to_string(boot)}});
+    EXPECT_LE(record_.addresses.size(), 16U);
+  }
+}
+
+TEST_F(SeveralAddresses, AMemberWithoutARecordedChoiceKeepsItsAddress) {
+  addresses_ = {{"10.0.0.1", kOrdinary, 1}, {"10.0.0.7", kExtra, 5}, {"10.0.0.99", kExtra, 9}};
+  seeds_ = "10.0.0.99:8080";
+  for (const auto& [listen, kept] : {std::pair("10.0.0.7:9080", "10.0.0.7"), {"0.0.0.0:9080", "10.0.0.1"}}) {
+    record_.transportOptions.values = {{"listen", listen}};
     writeRecord(directory_.path(), record_);
-    EXPECT_EQ(load().http.listen.host, "fd00::7");
+    EXPECT_EQ(load().http.listen.host, kept);
   }
 }
 

@@ -76,8 +76,8 @@ std::vector<AssignedAddress> matchingAddresses(const std::vector<Interface>& int
 const AssignedAddress& bestAddress(const std::vector<AssignedAddress>& matching,
                                    const KnownAddresses& known) {
   return *std::ranges::min_element(matching, {}, [&known](const AssignedAddress& address) {
-    return std::tuple(!known.former.contains(address.text), !known.seeds.contains(address.text),
-                      isIpv6Address(address.text), address.isExtra, address.since);
+    return std::tuple(isIpv6Address(address.text), !known.former.contains(address.text),
+                      !known.seeds.contains(address.text), address.isExtra, address.since);
   });
 }
 

@@ -32,8 +32,8 @@ struct KnownAddresses {
   std::set<std::string> former, seeds;
 };
 
-// Returns the best of `matching`, which must not be empty. A former address comes first, and then a seed's.
-// After that, IPv4 precedes IPv6, an ordinary address an extra one, and an older address a newer one.
+// Returns the best of `matching`, which must not be empty. IPv4 precedes IPv6. Within a family, a former
+// address is preferred, then a seed's, then one that is not extra, and then the oldest.
 const AssignedAddress& bestAddress(const std::vector<AssignedAddress>& matching, const KnownAddresses& known);
 
 }  // namespace clusterkit
