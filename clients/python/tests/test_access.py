@@ -1,6 +1,7 @@
 import asyncio
 import os
 import shutil
+import socket
 import ssl
 import subprocess
 import tempfile
@@ -14,8 +15,11 @@ import clusterkit
 import clusterkit.aio
 from clusterkit import Outcome
 from clusterkit.access import Access
+from clusterkit.addresses import checked_address
+from clusterkit.connections import Connections
+from clusterkit.messages import Request
 from fake_node import HANG_UP, Asked, Reply, one_by_one, refusal
-from story import Gate, Story
+from story import TIMEOUT, Gate, Story
 
 STORED = Reply(headers={"X-ClusterKit-Version": "5"})
 
@@ -163,6 +167,25 @@ class TlsTest(Story):
         self.assertEqual(known.set("k", b"1"), 5)
         nobody = self.client(node.address, timeout=0.5, authorities=self.file("node.pem"))
         self.assertEqual(self.refused(lambda: nobody.set("k", b"1")).code, "unreachable")
+
+    def test_drops_a_connection_if_more_has_arrived_together_with_a_response(self) -> None:
+        def serve() -> None:
+            for _ in range(2):
+                connection = context.wrap_socket(listener.accept()[0], server_side=True)
+                self.addCleanup(connection.close)
+                connection.recv(4096)
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)  # One packet has both records.
+                for status in (b"200 OK", b"408 Request Timeout"):
+                    connection.sendall(b"HTTP/1.1 " + status + b"\r\nContent-Length: 0\r\n\r\n")
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 0)
+
+        context, listener = self.server(), self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        threading.Thread(target=serve, daemon=True).start()
+        address = checked_address(f"https://127.0.0.1:{listener.getsockname()[1]}")
+        connections = Connections(Access(authorities=self.file("node.pem")))
+        self.addCleanup(connections.close)
+        for _ in range(2):
+            self.assertEqual(connections.ask(address, Request("GET", "/"), TIMEOUT).status, 200)
 
     def test_goes_by_a_context_that_the_program_has(self) -> None:
         context = ssl.create_default_context(cafile=self.file("node.pem"))

@@ -3,6 +3,7 @@
 import asyncio
 import gc
 import logging
+import socket
 import subprocess
 import sys
 import textwrap
@@ -14,6 +15,8 @@ from unittest import mock
 
 import clusterkit
 import clusterkit.aio
+from clusterkit.aio.job import Job
+from clusterkit.forks import close_inherited
 from fake_locks import Locks, wait_of
 from fake_node import Asked, Reply
 from fake_program_node import ProgramNode
@@ -228,6 +231,53 @@ class OpenLoopTest(StopStory):
         asyncio.run(main())
         self.assertEqual(self.locks.applied, ["release s1", "delete s1"])
         self.assertEqual((lost.called, self.lines), (False, []))
+
+    def test_on_lost_waits_for_the_cleanup_of_a_holder_that_is_cancelled_too(self) -> None:
+        async def hold() -> None:
+            async with lock:
+                try:
+                    await asyncio.Future()
+                finally:
+                    await cluster.get("k")
+
+        async def main() -> None:
+            holders.append(asyncio.create_task(hold()))
+            await soon(lambda: lock.held)
+
+        self.enterContext(mock.patch("clusterkit.session._RELEASE_WAIT", 0))
+        self.enterContext(mock.patch("clusterkit.aio.job.EXIT_TIMEOUT", TIMEOUT))
+        holders, lost, cluster = [], mock.Mock(), clusterkit.aio.Client(self.fake.address)
+        lock = cluster.lock("job", TTL, on_lost=lost)
+        asyncio.run(main())
+        self.assertEqual((self.locks.applied, lost.called), (["release s1", "delete s1"], False))
+
+    def test_a_registration_continues_after_a_loop_whose_shutdown_outlasts_the_restart_delay(self) -> None:
+        async def shut_down() -> None:
+            await asyncio.get_running_loop().shutdown_asyncgens()
+            await soon(lambda: is_due.called)  # asyncio.run() waits for its executor here.
+
+        async def main() -> None:
+            async with cluster:
+                await soon(lambda: registration.problem is None)
+
+        self.enterContext(mock.patch("clusterkit.aio.job._RESTART_DELAY", 0))
+        is_due = self.enterContext(
+            mock.patch.object(Job, "_carry_on_after", autospec=True, side_effect=Job._carry_on_after)
+        )
+        cluster = clusterkit.aio.Client(self.fake.address)
+        with asyncio.Runner() as runner:
+            registration = runner.run(cluster.services().register("web", ttl=TTL))
+            runner.run(shut_down())
+        asyncio.run(main())
+        self.assertEqual(self.count("POST", "/v1/services"), 2)
+
+
+class InheritedSocketTest(unittest.TestCase):
+    def test_is_closed_although_an_event_loop_still_refers_to_it(self) -> None:
+        inherited, peer = map(self.enterContext, socket.socketpair())
+        self.enterContext(inherited.makefile("rb"))  # uvloop takes the same kind of reference.
+        close_inherited(inherited)
+        self.assertEqual(peer.recv(1, socket.MSG_DONTWAIT), b"")
 
 
 class ExitTest(StopStory):

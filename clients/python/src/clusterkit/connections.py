@@ -15,7 +15,7 @@ from clusterkit.addresses import Address
 from clusterkit.forks import PerProcess, close_inherited, disown_at_fork
 from clusterkit.helper_threads import Places, Resolver
 from clusterkit.messages import Answer, NoAnswer, Request, authorization, decoded
-from clusterkit.timed_socket import TimedSocket, is_open
+from clusterkit.timed_socket import TimedSocket
 
 CONNECT_TIMEOUT = 2.0  # Seconds. It applies to the name lookup, to each IP address, and to the TLS handshake.
 LOOKUP_TIMED_OUT = "the name lookup timed out"
@@ -122,7 +122,7 @@ class Connections:
             idle = pool.idle[address]
             while idle:
                 connection = idle.pop()
-                if is_open(connection.raw):
+                if connection.is_reusable():
                     break
                 connection.discard()
             else:

@@ -57,6 +57,8 @@ def close_inherited(inherited: socket.socket | None) -> None:
     if inherited is not None:
         with contextlib.suppress(OSError):  # The program may have closed it by its number.
             inherited.close()
+            if inherited.fileno() >= 0:  # uvloop defers the close in the way of makefile().
+                os.close(inherited.detach())
 
 
 class Process:

@@ -21,7 +21,7 @@ from clusterkit.retrying import SHORT_PAUSE
 _log = logging.getLogger("clusterkit")
 
 CLEANUP_TIMEOUT = 1.0  # A call waits this many seconds for a cleanup.
-_RELEASE_WAIT = 0.05  # A holder that is cancelled with its renewals has this many seconds to release.
+_RELEASE_WAIT = 0.05  # After a stop of the renewals, the program has at least this many seconds to release.
 
 Purpose = Literal["lock", "election", "keys"]
 
@@ -47,7 +47,7 @@ class Session:
         self.may_wait = False  # A request that waits for the lock has had no final response.
         self._nodes, self._ttl, self._on_lost, self._purpose = nodes, ttl, on_lost, purpose
         what = f"the renewals of the {purpose} {key!r}" if key else "the renewals of an ephemeral session"
-        self._duty = Duty(what, lambda: not self._is_ending, wind_up=self._wind_up)
+        self._duty = Duty(what, lambda: not self._is_ending, wind_up=self._wind_up, valid_until=self._lost_at)
         self._mutex = threading.Lock()  # It orders an acquisition and the loss.
         self.lock_index = 0  # This is the fencing token of the lock that the program was given.
         self._lost = False

@@ -54,6 +54,10 @@ class TimedSocket:
         """Whether the connection uses TLS."""
         return self._tls is not None
 
+    def is_reusable(self) -> bool:
+        """Returns whether the server has sent nothing since its last response, not even the end of TLS."""
+        return not self._incoming.pending and is_open(self.raw)
+
     def connect(self, family: int, place: Any, timeout: float) -> None:
         """Connects within `timeout` seconds, or raises OSError. After that, it may be called again."""
         self.discard()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import weakref
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
@@ -34,6 +35,8 @@ class Job:
     def __init__(self, name: str, duty: Duty, run: Run, jobs: set[Job]) -> None:
         self.alarm, self._name, self._duty, self._run, self._jobs = Flag(), name, duty, run, jobs
         self._is_interrupted = False
+        creator = asyncio.current_task()
+        self._creator = None if creator is None else weakref.ref(creator)
 
     def start(self, here: OnLoop, plan: Plan[None]) -> None:
         """Runs the plan on the running event loop."""
@@ -83,6 +86,8 @@ class Job:
     def _carry_on_after(self, task: Task[None]) -> None:
         if not task.done():
             task.add_done_callback(self._carry_on_after)
+        elif self._here.is_ending and self._duty.resume is not None:
+            pass  # The next loop resumes the job, unless the client is closed.
         elif self.is_running():
             self.carry_on(self._here, self._here.is_ending)
 
@@ -109,8 +114,21 @@ class Job:
         """Has a time limit, because a callback may depend on a task that was cancelled too."""
         if self._duty.wind_up is not None and self.is_running():
             self.task.uncancel()
+            await self._await_creator()
             limit = self._here.loop.call_later(EXIT_TIMEOUT, self.task.cancel)
             try:
                 await self._run(self._duty.guard(self._duty.wind_up(), _INTERRUPTIONS), self.alarm)
             finally:
                 limit.cancel()
+
+    async def _await_creator(self) -> None:
+        """Lets a holder that was cancelled too clean up and release. `on_lost` might interrupt that."""
+        creator = None if self._creator is None else self._creator()
+        if creator is None or creator.done() or not creator.cancelling():
+            return
+        if self.alarm.is_set() or self._here.is_ending:  # close() waits for this task.
+            return
+        is_over, until = Flag(), min(self._duty.valid_until(), lease_clock() + EXIT_TIMEOUT)
+        creator.add_done_callback(lambda _: is_over.set())
+        with self.alarm.listening(is_over.set):
+            await self._here.sleep(is_over, until)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import math
 import sys
 from abc import ABC, abstractmethod
 from collections.abc import Callable
@@ -27,16 +28,18 @@ class Duty:
         *,
         resume: Callable[[], Plan[None]] | None = None,
         wind_up: Callable[[], Plan[None]] | None = None,
+        valid_until: Callable[[], float] = lambda: -math.inf,
         level: int = logging.WARNING,
     ) -> None:
         """`what` is a plural, such as "the reports of the instance 'web'".
 
         Work that can safely continue after an interruption has `resume`. Other work has `wind_up`, which
-        tells the program of its loss, and may run several times. `level` is for a lasting interruption.
+        tells the program of its loss, and may run several times. `wind_up` may be delayed until the time of
+        lease_clock() that `valid_until` returns. `level` is for a lasting interruption.
         """
         self.problem: ClusterKitError | None = None  # The plans set it for other failures, and clear it.
         self.is_needed, self.resume, self.wind_up = is_needed, resume, wind_up
-        self._what, self._level = what, level
+        self.valid_until, self._what, self._level = valid_until, what, level
         self._unlogged: list[ClusterKitError] = []  # Of two threads that log, only one pops the stop.
         self._last_failure = ""
 
