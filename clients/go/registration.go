@@ -148,6 +148,8 @@ func (r *Registration) Problem() error { return loadError(&r.problem) }
 // the same address and port. It does not wait for a call of Health. It fails if the cluster does not confirm
 // the deregistration within half a TTL or Config.Timeout, whichever is shorter. The instance then becomes
 // critical when its TTL expires. Further calls return the result of the first.
+//
+// An instance in maintenance stays listed until it is resumed.
 func (r *Registration) Close() error {
 	r.stop()
 	<-r.done

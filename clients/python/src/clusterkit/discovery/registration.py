@@ -243,7 +243,8 @@ class Registration(RegistrationBase[Calls]):
     def close(self) -> None:
         """Stops the reports and deregisters the instance. A second call does nothing.
 
-        The instance stays while another process keeps it registered with the same address and port.
+        The instance stays while another process keeps it registered with the same address and port, or while
+        it is in maintenance.
 
         It raises ClusterKitError if the deregistration fails. The instance then turns critical after its TTL.
         """
