@@ -48,8 +48,8 @@ void AddressChoice::consider(const std::filesystem::path& dataDir, std::vector<A
   known_.former = record->addresses;
   const std::optional<Address> listener = transportListenerOf(*record);
   if (!known_.former.empty() || !listener) return;
-  // The node has had a fixed address, or ran a version that did not record its choice. Behind a wildcard, that
-  // address is unknown, and a seed such as a virtual IP must not replace it.
+  // The node has had a fixed address, or ran a version that did not record its choice. Behind a wildcard,
+  // that address is unknown, and a seed such as a virtual IP must not replace it.
   if (listener->isWildcard())
     unresolvedSeeds_.clear();
   else
