@@ -66,6 +66,8 @@ void addAddress(Device& device, rtnl_addr* address) {
 std::vector<Interface> listInterfaces() {
   const NetlinkSocket socket(nl_socket_alloc(), nl_socket_free);
   if (!socket) throw std::bad_alloc();
+  // gVisor would acknowledge the first list after its end, and libnl would read that as the second one.
+  nl_socket_disable_auto_ack(socket.get());
   requireNetlink(nl_connect(socket.get(), NETLINK_ROUTE));
   NetlinkCache links(nullptr, nl_cache_free), addresses(nullptr, nl_cache_free);
   requireNetlink(rtnl_link_alloc_cache(socket.get(), AF_UNSPEC, std::out_ptr(links)));
