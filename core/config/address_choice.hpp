@@ -25,7 +25,7 @@ class AddressChoice {
   std::string select(std::string_view selector, const std::string& where);
   bool wasUsed() const { return interfaces_.has_value(); }
 
-  // Starts the selection anew for the node with this data directory and these seeds.
+  // Starts the selection again for the node with this data directory and these seeds.
   void consider(const std::filesystem::path& dataDir, std::vector<Address> seeds);
   // Returns the addresses that the node's next start should prefer. They include the former ones that the
   // machine lacks, because the selected ones may only stand in for them until DHCP responds.
