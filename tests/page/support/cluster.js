@@ -22,16 +22,21 @@ export async function eventually(what, look) {
   }
 }
 
+async function end(child) {
+  if (child.kill('SIGKILL')) await once(child, 'exit');
+}
+
 export class Cluster {
   folder = mkdtempSync(join(process.env.PAGE_FOLDER, 'cluster-'));
   token = '';
   #processes = new Map();
+  #others = [];
   #settings;
 
   /** `settings`: sections for all nodes. They are patient with each other, so that a busy machine is no death. */
   constructor(settings = {}) {
     this.#settings = { health: { threshold: 100 }, consensus: { election_timeout: '1s' }, ...settings };
-    process.on('exit', () => this.#processes.forEach((child) => child.kill('SIGKILL')));
+    process.on('exit', () => [...this.#processes.values(), ...this.#others].forEach((child) => child.kill('SIGKILL')));
   }
 
   address = (n = 1) => `127.0.0.1:${Number(process.env.PAGE_PORT) + n}`;
@@ -76,10 +81,13 @@ export class Cluster {
   async kill(n) {
     const child = this.#processes.get(n);
     this.#processes.delete(n);
-    if (child.kill('SIGKILL')) await once(child, 'exit');
+    await end(child);
   }
 
-  stop = () => Promise.all([...this.#processes.keys()].map((n) => this.kill(n)));
+  /** The child process is killed when the cluster stops. */
+  adopt = (child) => this.#others.push(child);
+
+  stop = () => Promise.all([...[...this.#processes.keys()].map((n) => this.kill(n)), ...this.#others.splice(0).map(end)]);
 
   /** An object goes as JSON. Repeats the request after a 5xx, and throws at a 4xx. */
   async send(method, target, content = '', n = 1) {
