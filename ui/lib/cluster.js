@@ -25,6 +25,19 @@ export const serviceList = () => read('v1/services');
 /** @returns {Resource<Check>} */
 export const check = () => read('v1/check');
 
+/** @param {string} id @returns {CheckedNode | undefined} */
+export const checkedNode = (id) => check().data?.nodes.find((node) => node.id === id);
+
+/**
+ * The node's status, or 'no_response' or 'stalled' in place of 'active'. Only a leader marks a node as down, and it takes some seconds.
+ * @param {Member} node
+ */
+export function healthOf({ id, status: state }) {
+  const checked = state === 'active' && checkedNode(id);
+  if (!checked) return state;
+  return !checked.answers ? 'no_response' : checked.stall ? 'stalled' : state;
+}
+
 /** @returns {string} the headline while this node has no contact with a leader, otherwise empty */
 export function outage() {
   const { data } = status();

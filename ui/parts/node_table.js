@@ -1,5 +1,5 @@
 // The nodes with role, health, lag and share.
-import { check, members, numberFor, outage, shares } from '../lib/cluster.js';
+import { check, healthOf, members, numberFor, shares } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { number } from '../lib/words.js';
 import { badge, bar, code, faint, nodeLink, shown, urgency } from './basics.js';
@@ -14,13 +14,6 @@ export const troublesOf = (node, checked) =>
   [checked?.silence, checked?.problem, checked?.stall, slowDisk(checked),
     ...(checked?.warnings ?? []), node.no_partitions?.reason].flatMap((text) => text || []);
 
-/** Without a leader nobody marks a node down, so its status can be outdated. @param {Member} node @param {CheckedNode} [checked] */
-function healthOf({ status }, checked) {
-  if (status !== 'active' || !checked) return status;
-  if (!checked.answers && outage()) return 'no_response';
-  return checked.stall ? 'stalled' : status;
-}
-
 /** @param {boolean} brief for the overview: the first few, those in trouble first */
 export function nodeTable(brief) {
   const checked = new Map(check().data?.nodes.map((node) => [node.id, node]));
@@ -34,9 +27,9 @@ export function nodeTable(brief) {
     const columns = [
       { title: 'Node', cell: (node) => nodeLink(node.id), sort: (node) => node.id },
       {
-        title: 'Health', sort: (node) => urgency(healthOf(node, checked.get(node.id))),
+        title: 'Health', sort: (node) => urgency(healthOf(node)),
         cell: (node) => [
-          badge(healthOf(node, checked.get(node.id))),
+          badge(healthOf(node)),
           !brief && troublesOf(node, checked.get(node.id)).map((text) => h('p.trouble', {}, text)),
         ],
       },
@@ -49,7 +42,7 @@ export function nodeTable(brief) {
         cell: (node) => h(brief && most >= 1000 ? 'span.share.stacked' : 'span.share', {},
           bar(most, [primaries(node), 'primary'], [copies(node) - primaries(node), 'replica']), `${number(primaries(node))} / ${number(copies(node))}`),
       },
-      !brief && { title: 'Actions', cell: (node) => nodeActions(node, 'small'), style: 'buttons wide' },
+      !brief && { title: 'Actions', cell: (node) => nodeActions({ ...node, status: healthOf(node) }, 'small'), style: 'buttons wide' },
     ];
     return table({
       label: 'Nodes', rows: nodes, key: (node) => node.id, columns: columns.filter((column) => column !== false),
