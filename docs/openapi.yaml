@@ -789,7 +789,7 @@ paths:
                   - {$ref: '#/components/schemas/RemovedNode'}
                   - {$ref: '#/components/schemas/CostOfDrain'}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`last_node`: no other node could take over.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`last_node`: no other node could take over its partitions or its vote. `illegal_transition`: it is down or has left. A dry run is refused too.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/nodes/{id}/undrain:
@@ -798,6 +798,7 @@ paths:
       tags: [nodes]
       operationId: undrainNode
       summary: Takes a drain back, also when the node has left
+      description: A node that has left becomes `down` until it responds to the leader. If it is stopped, the cluster is degraded until it is started or removed.
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
         '200':
@@ -1273,6 +1274,8 @@ paths:
                         session: {type: string}
                         name: {type: string, description: of the session}
                         index: {type: integer, description: the fencing number}
+                        size: {type: integer, description: 'The size of the value, if the client may read the key.'}
+                        value: {type: string, description: 'The value, if the client may read the key and it is UTF-8 of at most 256 bytes.'}
                   has_more: {type: boolean}
                   next_after: {type: string}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1407,6 +1410,32 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupLoads'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/groups/{group}/drained:
+    parameters: [{$ref: '#/components/parameters/GroupName'}]
+    get:
+      tags: [groups]
+      operationId: getDrainedWorkers
+      summary: The workers that have exited while they were drained, and stay drained when they return
+      parameters: [{$ref: '#/components/parameters/Consistency'}]
+      responses:
+        '200':
+          description: The IDs of the latest 1,000 such workers.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [drained_ids]
+                properties:
+                  drained_ids: {type: array, items: {type: string}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1565,7 +1594,7 @@ paths:
           schema: {$ref: '#/components/schemas/EventSeq'}
         - name: types
           in: query
-          description: Only events of these types
+          description: Only events of these types. If all are among `history.older.types`, the request reaches back beyond `events.retain`.
           explode: false
           schema: {type: array, items: {$ref: '#/components/schemas/EventType'}}
         - {name: wait, in: query, description: 'How long a poll waits for an event, 0s to 5m', schema: {type: string, default: 30s}}
@@ -1861,6 +1890,93 @@ paths:
       operationId: sendDeadLetter
       summary: Delivers one dead letter once more, and removes it if the hook sink takes it
       responses: *changedSink
+  /v1/dead-letters/{name}:
+    parameters: [{$ref: '#/components/parameters/SinkName'}]
+    get:
+      tags: [events]
+      operationId: listClusterDeadLetters
+      summary: The dead letters that all nodes store for a hook sink. A token also needs `events=read`
+      parameters:
+        - {name: node, in: query, description: Asks only this node, schema: {$ref: '#/components/schemas/NodeId'}}
+        - {name: from, in: query, description: Leaves out the events before this one, schema: {type: integer, minimum: 0, default: 0}}
+        - {name: limit, in: query, description: Events per response. Several nodes may have a letter about one., schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
+      responses:
+        '200':
+          description: The letters, the oldest first, with one entry for each event and node. A damaged line has only `node` and `reason`.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [scope, nodes, total, letters]
+                properties:
+                  scope: {enum: [every, leader]}
+                  nodes: {$ref: '#/components/schemas/LetterHolders'}
+                  total: {type: integer, description: The letters of all nodes that have responded}
+                  next: {type: integer, description: '`from` of the next page. Absent on the last one.'}
+                  letters:
+                    type: array
+                    items:
+                      type: object
+                      required: [node, reason]
+                      properties:
+                        node: {$ref: '#/components/schemas/NodeId'}
+                        seq: {type: integer}
+                        given_up_at: {type: string, format: date-time}
+                        attempts: {type: integer}
+                        reason: {type: string}
+                        event: {$ref: '#/components/schemas/Event', description: Absent if the letter exceeds 128 KiB}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/dead-letters/{name}/send:
+    parameters: [{$ref: '#/components/parameters/SinkName'}]
+    post:
+      tags: [events]
+      operationId: sendClusterDeadLetters
+      summary: Delivers the dead letters of all nodes, the oldest first, and stops at the first failure
+      description: >-
+        One request sends for about a second. Repeat it with `from` set to `next` while the response has `next`. For a sink with
+        `scope = leader`, the response is 409 while a node is silent, because that node may have older letters.
+      parameters:
+        - {name: node, in: query, description: Sends only the letters of this node, schema: {$ref: '#/components/schemas/NodeId'}}
+        - {name: from, in: query, description: Leaves out the events before this one, schema: {type: integer, minimum: 0, default: 0}}
+        - {name: seq, in: query, description: 'Sends only this event. It excludes `from`.', schema: {type: integer}}
+        - {name: force, in: query, description: Sends although a node is silent, schema: {type: boolean, default: false}}
+      responses:
+        '200':
+          description: What this request has delivered. The status is 200 also if a delivery has failed.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sent, nodes, left]
+                properties:
+                  sent: {type: integer, description: The letters that were delivered and removed}
+                  nodes: {$ref: '#/components/schemas/LetterHolders'}
+                  left: {type: integer, description: The letters that the responding nodes still store}
+                  last: {type: integer, description: The event that was delivered last}
+                  next: {type: integer, description: '`from` of the next request. Absent at the end, and after a failure.'}
+                  failed:
+                    type: object
+                    required: [seq, node, message, outcome]
+                    properties:
+                      seq: {type: integer}
+                      node: {$ref: '#/components/schemas/NodeId'}
+                      message: {type: string}
+                      outcome: {enum: [not_applied, unknown], description: '`unknown`: the event may have been delivered'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/sinks/{name}/replay:
     parameters: [{$ref: '#/components/parameters/SinkName'}]
     post:
@@ -2517,7 +2633,7 @@ paths:
             application/json:
               schema: {type: object, required: [leader_id], properties: {leader_id: {$ref: '#/components/schemas/NodeId'}}}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: The node leads already.}
+        '409': {$ref: '#/components/responses/Conflict', description: 'The node leads already, does not respond, or cannot lead. The leader has not changed.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /openapi.yaml:
@@ -2758,7 +2874,7 @@ components:
       schema: {type: string, pattern: '^([0-9]+|unknown)$'}
     RetryAfter: {description: Seconds; on every 503, required: true, schema: {type: integer}}
     Allow: {description: 'With 405: the methods that are possible', schema: {type: string}}
-    OldestSeq: {description: The oldest event that is kept, required: true, schema: {$ref: '#/components/schemas/EventSeq'}}
+    OldestSeq: {description: 'From this event on, all of the requested types are retained', required: true, schema: {$ref: '#/components/schemas/EventSeq'}}
 
   parameters:
     NodeId: {name: id, in: path, required: true, description: The id of a node, schema: {$ref: '#/components/schemas/NodeId'}, example: node-1}
@@ -3196,6 +3312,7 @@ components:
             properties:
               subject: {type: string}
               well: {type: boolean}
+              known: {type: boolean, description: 'False if a silent node or a missing leader may hide a problem, even if `well` is true. The summary says which.'}
               summary: {type: string}
               findings: {$ref: '#/components/schemas/Sentences'}
               warnings: {$ref: '#/components/schemas/Sentences', description: 'Standing risks, which do not affect `well`. The summary repeats them.'}
@@ -3225,6 +3342,9 @@ components:
                   required: [name, state, lag, last_error]
                   properties:
                     kept: {type: integer, description: Partitions that a copy hook's server keeps because nobody has copied them}
+                    dead_letters_stored: {type: integer}
+                    retrying: {const: true}
+                    failing: {const: true}
                     name: {type: string}
                     state: {type: string}
                     lag: {type: integer}
@@ -3251,6 +3371,7 @@ components:
         summary: {type: string}
         findings: {$ref: '#/components/schemas/Sentences'}
         copies_moved: {type: integer}
+        first_copy_after_ms: {type: integer, description: 'How long the leader waits before the first copy, as for a grace period'}
         moves:
           type: array
           items:
@@ -3421,7 +3542,7 @@ components:
             version: {type: string, description: 'Version and feature level: `0.8.0+level.8`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
-            drain_waits_for: {type: string, description: 'What the copies of a drain wait for, and the remedy'}
+            drain_waits_for: {type: string, description: 'What a drain waits for, and the remedy'}
             partitions_not_in_sync: {$ref: '#/components/schemas/Count', description: Only with `handoff = safe`}
             partitions:
               type: object
@@ -3436,6 +3557,8 @@ components:
         dry_run: {const: true}
         node: {$ref: '#/components/schemas/NodeId'}
         partitions_to_move: {$ref: '#/components/schemas/Count'}
+        copies_dropped: {$ref: '#/components/schemas/Count', description: Those of its partitions that get no new owner in its place}
+        drain_waits_for: {type: string, description: Present if the drain would not end by itself. It says why}
         live_nodes: {$ref: '#/components/schemas/Count'}
         copies: {$ref: '#/components/schemas/Count', description: Of each partition}
         disks_per_write: {$ref: '#/components/schemas/Count', description: Absent only if an outside engine does not tell}
@@ -3538,7 +3661,7 @@ components:
         name: {type: string}
         kind: {enum: [ttl, http, tcp, grpc, script]}
         status: {$ref: '#/components/schemas/CheckStatus'}
-        output: {type: string, description: 'What the check said when its status changed, up to 4 KiB'}
+        output: {type: string, description: 'Up to 4 KiB. While the status stays, it is updated within seconds, or within 5 minutes if the check passes.'}
         notes: {type: string}
         target: {type: string, description: 'URL with `***` for user, password and query, host:port, host:port/service or program. An existing check that is updated with this text keeps its URL. A new check needs the real URL.'}
         ttl: {$ref: '#/components/schemas/Duration'}
@@ -4495,6 +4618,16 @@ components:
               used_bytes: {type: integer, format: int64}
               quota_bytes: {type: integer, format: int64}
               setting: {type: string, description: The setting of the cluster that raises it}
+        counts:
+          type: array
+          description: The limits on the number of records in the whole cluster
+          items:
+            type: object
+            required: [of, count, limit]
+            properties:
+              of: {enum: [services, sessions, tokens, queries, groups, workers, group_partitions, leader_sinks, nodes]}
+              count: {type: integer, format: int64}
+              limit: {type: integer, format: int64}
         disk:
           type: object
           description: The file system with the data of the node
@@ -4570,6 +4703,17 @@ components:
         before: {type: [string, 'null'], description: '`null`: not set, or secret'}
         after: {type: [string, 'null']}
         secret: {type: boolean, description: The values are not shown. Free text of plugins counts as secret.}
+    LetterHolders:
+      description: The nodes that have the sink, and those that did not respond
+      type: array
+      items:
+        type: object
+        required: [id]
+        properties:
+          id: {$ref: '#/components/schemas/NodeId'}
+          total: {type: integer, description: The dead letters that it stores. Absent if it is silent.}
+          overwritten: {type: integer, description: Letters that the size limit has removed since the node started. Absent if 0.}
+          silence: {type: string, description: Why its letters are not known}
     HookErrors: {type: array, items: {type: string}, description: The errors of the first of `failed_partitions`}
     FailedPartitions:
       description: Up to 16 partitions for which the hook has thrown or panicked, and has not succeeded since
@@ -4629,7 +4773,10 @@ components:
         last_error: {type: string}
         isolation: {enum: [inline, process]}
         recent_restarts: {type: integer, description: Absent after ten minutes without a restart}
-        recent_dead_letters: {type: integer, description: Absent after ten minutes without a dead letter}
+        recent_dead_letters: {type: integer, description: 'Absent after ten minutes without a dead letter, and once all have been resent'}
+        dead_letters_stored: {type: integer, description: 'The dead letters on this node, also those of earlier runs. Absent until they are counted.'}
+        retrying: {const: true, description: 'Present while a sink that is `running` repeats a failed delivery'}
+        failing: {const: true, description: 'Present while a sink that is `running` or in `standby` has recent dead letters, or has given up its latest event'}
         gaps_total: {type: integer, description: Absent if 0}
         recent_gaps: {type: integer, description: Absent after ten minutes without a gap}
         kept: {type: integer, description: "The released partitions that the server keeps, because nobody has copied them from it"}
@@ -4651,7 +4798,22 @@ components:
       properties:
         events: {type: array, items: {$ref: '#/components/schemas/Event'}}
         last_seq: {$ref: '#/components/schemas/EventSeq', description: '`since` of the next poll'}
-        oldest_seq: {$ref: '#/components/schemas/EventSeq', description: The oldest event that is kept}
+        oldest_seq: {$ref: '#/components/schemas/EventSeq', description: 'From this event on, all of the requested types are retained'}
+        history:
+          description: Only without `since`. From this event on, all events are retained, whatever `types` is.
+          type: object
+          required: [seq, timestamp]
+          properties:
+            seq: {$ref: '#/components/schemas/EventSeq'}
+            timestamp: {type: string, format: date-time}
+            older:
+              description: From this earlier event on, the events of `types` are retained. Absent if there is none.
+              type: object
+              required: [seq, timestamp, types]
+              properties:
+                seq: {$ref: '#/components/schemas/EventSeq'}
+                timestamp: {type: string, format: date-time}
+                types: {type: array, items: {$ref: '#/components/schemas/EventType'}}
     EventType:
       enum:
         - node_join

@@ -25,9 +25,10 @@ std::vector<Subject> subjectsOf(http::HttpClient& client) {
   const auto connect = [access = client.access()](const diagnosis::NodeResponse& node) {
     return std::make_unique<HttpSource>(clientFor(node.address, access, kNodeTimeout));
   };
-  std::vector<Subject> subjects = diagnosis::diagnose(diagnosis::askCluster(first, connect));
+  const diagnosis::ClusterResponse cluster = diagnosis::askCluster(first, connect);
+  std::vector<Subject> subjects = diagnosis::diagnose(cluster);
   if (const auto groups = diagnosis::checkGroups(first))
-    subjects.push_back({"groups", groups->summary, groups->findings});
+    subjects.push_back(diagnosis::groupsOf(*groups, cluster));
   return subjects;
 }
 
@@ -39,7 +40,8 @@ std::string jsonOf(const std::vector<Subject>& subjects) {
 
 Span markOf(const Subject& subject) {
   if (!subject.findings.empty()) return {"!!", Tone::Bad};
-  return subject.warnings.empty() ? Span("ok", Tone::Good) : Span("warn", Tone::Warning);
+  if (!subject.warnings.empty()) return {"warn", Tone::Warning};
+  return subject.isKnown ? Span("ok", Tone::Good) : Span("??", Tone::Warning);
 }
 
 void printSubjects(Printer& out, const std::vector<Subject>& subjects) {

@@ -1,6 +1,7 @@
 // Commands about the nodes of a cluster: `nodes`, `drain`, `undrain`, `remove`, `transfer`, `upgrade`.
 
 #include <algorithm>
+#include <map>
 
 #include "base/reported_state.hpp"
 #include "base/text.hpp"
@@ -24,11 +25,32 @@ std::string noteOf(const JsonBody& node) {
   return "no further partitions" + (until.empty() ? "" : " until " + until) + ": " + cell(*none, "reason");
 }
 
-Table nodesTable(const JsonBody& response) {
+// Returns the status of each active node as the check finds it. The result is empty if the node refuses the
+// check, as a protected cluster does.
+std::map<std::string, Span> checkedStatuses(const Session& session) {
+  const http::ClientAnswer response = session.client.get("/v1/check");
+  std::map<std::string, Span> statuses;
+  for (const JsonBody& node : answerIn(response.status == 200 ? response.body : "{}").objects("nodes"))
+    statuses.emplace(cell(node, "id"), node.flag("answers") != true ? Span("no_response", Tone::Bad)
+                                       : node.has("stall")          ? Span("stalled", Tone::Bad)
+                                                                    : stateSpan("active"));
+  return statuses;
+}
+
+Table nodesTable(const Session& session, const JsonBody& response) {
+  // Without a leader nobody marks a dead node as down.
+  const bool isCutOff = response.flag("has_leader") == false;
+  const auto statuses = isCutOff ? checkedStatuses(session) : std::map<std::string, Span>();
+  const auto statusOf = [&](const JsonBody& node) {
+    if (!isCutOff || stateIn<NodeStatus>(node, "status") != NodeStatus::Active)
+      return stateSpan(cell(node, "status"));
+    const auto found = statuses.find(cell(node, "id"));
+    return found != statuses.end() ? found->second : Span("unknown", Tone::Warning);
+  };
   Table table({"NODE", "STATUS", "ROLE", "ADDRESS", "ZONE", "WEIGHT"});
   for (const JsonBody& node : listIn(response, "nodes"))
     table.add({cell(node, "id"),
-               stateSpan(cell(node, "status")),
+               statusOf(node),
                stateSpan(cell(node, "role")),
                cell(node, "ip"),
                {cell(node, "zone"), Tone::Plain, cell(node, "zone", "-")},
@@ -86,7 +108,7 @@ void nodes(const Session& session, const Arguments&) {
   const std::string body = checked(session.client.get("/nodes?limit=1000"));
   const JsonBody response = answerIn(body);
   if (shown(session, body))
-    session.out.table(nodesTable(response), "no nodes: this node is not yet part of a cluster");
+    session.out.table(nodesTable(session, response), "no nodes: this node is not yet part of a cluster");
   if (response.flag("has_leader") == false) failAsCutOff(session, response);
 }
 
@@ -107,8 +129,22 @@ void drain(const Session& session, const Arguments& arguments) {
 }
 
 void undrain(const Session& session, const Arguments& arguments) {
-  printDone(session, checked(session.client.post(nodeTarget(arguments) + "/undrain", "")),
-            arguments.word(0) + " takes partitions again");
+  // A node that has left counts as down until it responds to the leader, which takes about a second.
+  constexpr std::chrono::seconds kReturnTimeout{5};
+  const std::string& id = arguments.word(0);
+  const auto isDown = [](const std::string& node) {
+    return stateIn<NodeStatus>(answerIn(node), "status") == NodeStatus::Down;
+  };
+  std::string node = checked(session.client.post(nodeTarget(arguments) + "/undrain", ""));
+  if (isDown(node))
+    waitUntil(kReturnTimeout, [&]() -> std::optional<Pending> {
+      node = checked(session.client.get(nodeTarget(arguments)));
+      return isDown(node) ? std::optional(Pending{id + " has not responded yet"}) : std::nullopt;
+    });
+  printDone(session, node,
+            id + (isDown(node) ? " is no longer drained, but it is down: the cluster is degraded until you "
+                                 "start it or remove it"
+                               : " takes partitions again"));
 }
 
 void removeNode(const Session& session, const Arguments& arguments) {

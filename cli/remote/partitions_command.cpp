@@ -6,6 +6,7 @@
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
 #include "cluster/model/rebalance.hpp"
+#include "cluster/model/state.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
@@ -82,12 +83,19 @@ Spans workerOfKey(const JsonBody& key) {
           stateSpan(cell(key, "state"))};
 }
 
+// Unlike the status, the list of nodes is available to everybody who may read the partitions.
+bool knowsNoLeader(const Session& session) {
+  const http::ClientAnswer response = session.client.get("/nodes?limit=1");
+  return response.status == 200 && answerIn(response.body).flag("has_leader") == false;
+}
+
 }  // namespace
 
 void partitions(const Session& session, const Arguments&) {
   const auto response = shown(session, checked(session.client.get("/partitions")));
   if (!response) return;
   const std::vector<JsonBody> rows = listIn(*response, "partitions");
+  constexpr std::size_t kStateColumn = 4;
   std::vector<Column> columns{{"PARTITION", "id"},
                               {"PRIMARY", "primary_node"},
                               {"REPLICAS", "replica_nodes"},
@@ -95,7 +103,16 @@ void partitions(const Session& session, const Arguments&) {
                               {"STATE", "state", Column::State}};
   if (std::ranges::any_of(rows, [](const JsonBody& row) { return row.has("pinned_to"); }))
     columns.push_back({"PINNED TO", "pinned_to"});
-  session.out.table(tableOf(rows, columns), "no partitions: this node is not yet part of a cluster");
+  const bool isCutOff = knowsNoLeader(session);
+  Table table(headingOf(columns));
+  for (const JsonBody& row : rows) {
+    Spans cells = rowOf(row, columns, "");
+    if (isCutOff && stateIn<PartitionCondition>(row, "state") == PartitionCondition::Active)
+      cells[kStateColumn] = {"unknown", Tone::Warning};
+    table.add(std::move(cells));
+  }
+  session.out.table(table, "no partitions: this node is not yet part of a cluster");
+  if (isCutOff) say(session.client.address() + " knows no leader: these are the last known owners");
 }
 
 void movePrimary(const Session& session, const Arguments& arguments) {

@@ -21,6 +21,14 @@ inline bool isAway(const NodeResponse& node) {
 }
 inline bool answers(const NodeResponse& node) { return node.silence.empty(); }
 
+// Returns the nodes that do not respond, except for those that have left the cluster.
+inline std::vector<std::string> silentNodes(const ClusterResponse& cluster) {
+  std::vector<std::string> ids;
+  for (const NodeResponse& node : cluster.nodes)
+    if (!answers(node) && node.status != NodeStatus::Left) ids.push_back(node.id);
+  return ids;
+}
+
 inline const NodeResponse* findNode(const ClusterResponse& cluster, const std::string& id) {
   const auto found = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
                                   [&id](const NodeResponse& node) { return node.id == id; });

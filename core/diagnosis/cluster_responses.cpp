@@ -17,6 +17,7 @@
 #include "cluster/model/state.hpp"
 #include "cluster/model/stores.hpp"
 #include "cluster/serving/serving_status.hpp"
+#include "diagnosis/cluster_queries.hpp"
 #include "diagnosis/placement_check.hpp"
 #include "http/common/query.hpp"
 #include "services/spec/service_check.hpp"
@@ -139,6 +140,9 @@ void askNode(NodeResponse& node, const Connect& connect) {
       node.sinks.back().failed = parseFailures(sink);
       node.sinks.back().retriedType = sink.text("retried_type").value_or("");
       node.sinks.back().movesData = sink.flag("moves_data") == true;
+      node.sinks.back().storedLetters = sink.number("dead_letters_stored");
+      node.sinks.back().retrying = sink.flag("retrying") == true;
+      node.sinks.back().failing = sink.flag("failing") == true;
       if (sink.flag("copies") != true) continue;
       node.sinks.back().kept = sink.number("kept").value_or(0);
       node.copyHook = node.sinks.back();
@@ -196,9 +200,13 @@ void askForCommonHash(std::vector<NodeResponse>& nodes, const Connect& connect) 
   });
 }
 
-void readConsensus(const JsonBody& status, ClusterResponse& cluster) {
+std::string leaderIn(const JsonBody& status) {
   const auto leader = status.object("leader");
-  cluster.leader = leader ? textIn(*leader, "id") : "";
+  return leader ? textIn(*leader, "id") : "";
+}
+
+void readConsensus(const JsonBody& status, ClusterResponse& cluster) {
+  cluster.leader = leaderIn(status);
   cluster.term = status.requiredNumber("term");
   cluster.commitIndex = status.requiredNumber("commit_index");
   cluster.voters = status.texts("voters");
@@ -207,6 +215,9 @@ void readConsensus(const JsonBody& status, ClusterResponse& cluster) {
   for (const JsonBody& quota : status.objects("quotas"))
     cluster.quotas.push_back({textIn(quota, "of"), textIn(quota, "setting"),
                               quota.requiredNumber("used_bytes"), quota.requiredNumber("quota_bytes")});
+  cluster.counts.clear();
+  for (const JsonBody& one : status.objects("counts"))
+    cluster.counts.push_back({textIn(one, "of"), one.requiredNumber("count"), one.requiredNumber("limit")});
 }
 
 void readPartitions(Source& client, ClusterResponse& cluster) {
@@ -297,6 +308,16 @@ void readCluster(Source& client, ClusterResponse& cluster) {
   readVersions(client, cluster);
 }
 
+// Silent nodes take seconds, in which the leader may be lost. Returns true if `client` now names another one
+// than in `before`, and then updates the cluster.
+bool readNewLeader(Source& client, const JsonBody& before, ClusterResponse& cluster) {
+  if (silentNodes(cluster).empty()) return false;
+  const JsonBody status = parseResponse(checked(client.get("/v1/status")));
+  if (leaderIn(status) == leaderIn(before)) return false;
+  readConsensus(status, cluster);
+  return true;
+}
+
 // The leader makes the plan, so a request without a leader would only wait.
 void askLeaderForEvenness(NodeResponse& leader, const Connect& connect, ClusterResponse& cluster) {
   if (!leader.silence.empty()) return;
@@ -360,7 +381,7 @@ ClusterResponse askCluster(Source& client, const Connect& connect, Topology topo
     silenceIfRebuilt(node, listed, clusterId);
   });
   askForCommonHash(cluster.nodes, connect);
-  if (leaderAt >= cluster.nodes.size()) return cluster;
+  if (readNewLeader(client, status, cluster) || leaderAt >= cluster.nodes.size()) return cluster;
   // The request for the leader's plan might only time out.
   if (std::ranges::any_of(cluster.nodes, [](const NodeResponse& node) { return node.serving.stalled; }))
     return cluster;

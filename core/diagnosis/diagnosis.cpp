@@ -76,17 +76,27 @@ Subject nodesOf(const ClusterResponse& cluster) {
   return subject;
 }
 
+// A new node knows no members, and neither may one that has restarted without a quorum.
+bool knowsNoMembers(const ClusterResponse& cluster) {
+  return cluster.nodes.size() == 1 && cluster.nodes.front().status.empty();
+}
+
 Subject leaderOf(const ClusterResponse& cluster) {
-  if (!cluster.leader.empty())
-    return {"leader", cluster.leader + ", term " + std::to_string(cluster.term), {}};
+  const std::string term = "term " + std::to_string(cluster.term);
+  if (const NodeResponse* leader = findNode(cluster, cluster.leader); leader != nullptr && !answers(*leader))
+    return {
+        "leader",
+        "not confirmed, " + term,
+        {cluster.leader + " is the last known leader, but does not respond: if it has failed, writes wait "
+                          "for an election"}};
+  if (!cluster.leader.empty()) return {"leader", cluster.leader + ", " + term, {}};
   if (cluster.engine && cluster.engine->quorumOutside)
     return {"leader",
             "none",
             {"no leader is known, so writes are refused: a leader needs " + cluster.engine->name +
              ", free disk space, and contact with half of the nodes that hold a lease in " +
              cluster.engine->name}};
-  // A member that has restarted without a quorum may not know its own record either.
-  const bool mayBeNew = cluster.nodes.size() == 1 && cluster.nodes.front().status.empty();
+  const bool mayBeNew = knowsNoMembers(cluster);
   Subject subject{
       "leader",
       "none",
@@ -103,7 +113,7 @@ Subject leaderOf(const ClusterResponse& cluster) {
 }
 
 Subject votersOf(const ClusterResponse& cluster) {
-  if (cluster.voters.empty()) return {"voters", "none known", {}};
+  if (cluster.voters.empty()) return {"voters", "none known", {}, {}, false};
   const std::size_t all = cluster.voters.size(), majority = all / 2 + 1;
   std::set<std::string> silent;
   for (const std::string& id : cluster.voters) {
@@ -171,6 +181,7 @@ Subject engineOf(const ClusterResponse& cluster, const EngineResponse& engine) {
 }
 
 Subject lagOf(const ClusterResponse& cluster) {
+  if (cluster.leader.empty()) return {"lag", "not known without a leader", {}, {}, false};
   Subject subject{"lag", "no node is behind", {}};
   std::uint64_t most = 0;
   for (const NodeResponse& node : cluster.nodes) {
@@ -256,8 +267,38 @@ Subject quotasOf(const ClusterResponse& cluster) {
         (quota.setting.empty() ? "" : ", or raise " + quota.setting + " with clusterkit settings") +
         " (docs/reference/limits.md)");
   }
+  for (auto [of, count, limit] : cluster.counts) {
+    if (count * 100 <= limit * kAlmostUsedPercent) continue;
+    std::ranges::replace(of, '_', ' ');
+    subject.findings.push_back("the cluster has " + std::to_string(count) + " of at most " +
+                               std::to_string(limit) + " " + of +
+                               ", and more are refused: remove unused ones (docs/reference/limits.md)");
+  }
   subject.summary = std::to_string(subject.findings.size()) + " almost used up";
   return subject;
+}
+
+// Returns what keeps the subject from being known, as the end of its summary, or an empty string.
+std::string whyUnknown(const std::string& subject, const ClusterResponse& cluster) {
+  static const std::set<std::string> kReportedByEachNode{"engine", "lag",     "disks",   "clocks",
+                                                         "sinks",  "service", "plugins", "expiry"};
+  static const std::set<std::string> kReplicated{"partitions", "service", "versions"};
+  const bool isReported = kReportedByEachNode.contains(subject);
+  if (knowsNoMembers(cluster) && (isReported || subject == "nodes")) return "other nodes are not known";
+  if (const auto silent = silentNodes(cluster); isReported && !silent.empty())
+    return "not known for " + firstOf(silent);
+  return cluster.leader.empty() && kReplicated.contains(subject) ? "may be out of date" : "";
+}
+
+void markUnknown(Subject& subject, const ClusterResponse& cluster) {
+  if (!subject.isKnown) return;
+  if (const std::string why = whyUnknown(subject.name, cluster); !why.empty()) {
+    subject.summary += "; " + why;
+    subject.isKnown = false;
+  }
+  // The summary of the sinks already counts these nodes.
+  if (subject.name == "sinks" && !std::ranges::all_of(cluster.nodes, &NodeResponse::sinksKnown))
+    subject.isKnown = false;
 }
 
 }  // namespace
@@ -267,6 +308,7 @@ std::vector<Subject> diagnose(const ClusterResponse& cluster) {
   std::vector<Subject> all{nodesOf(cluster), leaderOf(cluster)};
   if (!cluster.engine || !cluster.engine->quorumOutside) all.push_back(votersOf(cluster));
   if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));
+  if (cluster.leader.empty()) std::ranges::rotate(all, all.begin() + 1);
   all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster)});
   const std::optional<Subject> application = applicationOf(cluster);
   if (application && !application->findings.empty()) all.push_back(*application);
@@ -276,6 +318,7 @@ std::vector<Subject> diagnose(const ClusterResponse& cluster) {
   if (Subject quotas = quotasOf(cluster); !quotas.findings.empty()) all.push_back(std::move(quotas));
   if (Subject access = accessOf(cluster); !access.warnings.empty()) all.push_back(std::move(access));
   if (auto expiry = expiryOf(cluster)) all.push_back(*std::move(expiry));
+  for (Subject& subject : all) markUnknown(subject, cluster);
   return all;
 }
 

@@ -41,6 +41,8 @@ struct SinkAnswer {
   FailedPartitions failed = {};
   std::string retriedType = {};
   bool movesData = false;
+  std::optional<std::uint64_t> storedLetters = {};  // It is unset if the node does not report the number.
+  bool retrying = false, failing = false;
 };
 // A program that calls its hooks itself, and reports them to its node.
 struct ProgramResponse {
@@ -134,6 +136,12 @@ struct QuotaResponse {
   std::uint64_t usedBytes = 0, quotaBytes = 0;
 };
 
+// The cluster has `count` records of a kind such as "sessions", and may have `limit`.
+struct CountResponse {
+  std::string of;
+  std::uint64_t count = 0, limit = 0;
+};
+
 // CopyWaitResponse is an entry of `copy_waits` in GET /v1/rebalance.
 struct CopyWaitResponse {
   std::string node, message;
@@ -177,6 +185,7 @@ struct ClusterResponse {
   bool migrating = false;  // The node that was asked serves neither its members nor its partitions yet.
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
   std::vector<QuotaResponse> quotas;
+  std::vector<CountResponse> counts;
 };
 
 // One line of `clusterkit check`. It is healthy if there are no findings.
@@ -186,6 +195,8 @@ struct Subject {
   std::vector<std::string> findings;
   // These are standing risks. They do not fail the check.
   std::vector<std::string> warnings = {};
+  // This is false if a silent node or a missing leader may hide a problem. The summary then says which.
+  bool isKnown = true;
 
   // Adds a warning, unless it is empty.
   void addWarning(const std::string& warning) {
@@ -196,6 +207,7 @@ struct Subject {
 // Returns the subjects in a fixed order. "engine" appears only if the consensus has one, "voters" if nodes
 // vote, "quotas" while a quota is almost used up, "access" if it has warnings, and "expiry" if something
 // expires. A "service" with findings moves ahead of "sinks" and "partitions", which show its consequences.
+// Without a leader, "nodes" follows the subjects about the quorum.
 std::vector<Subject> diagnose(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

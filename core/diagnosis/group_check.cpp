@@ -252,4 +252,14 @@ std::optional<GroupsReport> checkGroups(Source& client, const WaitForRetry& wait
   return sample.groups == 0 ? std::nullopt : std::optional(reportOf(sample));
 }
 
+Subject groupsOf(GroupsReport report, const ClusterResponse& cluster) {
+  Subject subject{"groups", std::move(report.summary), std::move(report.findings)};
+  subject.isKnown = !cluster.leader.empty();
+  if (subject.isKnown) return subject;
+  subject.summary += "; may be out of date";
+  subject.findings.emplace(subject.findings.begin(),
+                           "no lease is renewed without a leader, so workers stop when their leases expire");
+  return subject;
+}
+
 }  // namespace clusterkit::diagnosis

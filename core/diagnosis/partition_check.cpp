@@ -77,13 +77,11 @@ std::string copiesSummaryOf(const ClusterResponse& cluster) {
   if (wanted == 0) return {};
   const auto isUp = [&cluster](const std::string& id) {
     const NodeResponse* node = findNode(cluster, id);
-    if (node == nullptr || isAway(*node)) return false;
+    if (node == nullptr || isAway(*node) || !answers(*node)) return false;
     // With handoff = safe, a server in maintenance stays in sync only where it still serves.
     const bool isOut = node->application == ApplicationStatus::Failed ||
                        (node->application == ApplicationStatus::Maintenance && !cluster.safe);
-    if (isOut && lacksCopies(cluster)) return false;
-    // Without a leader nobody marks a dead node as down.
-    return answers(*node) || !cluster.leader.empty();
+    return !isOut || !lacksCopies(cluster);
   };
   std::uint64_t fewest = wanted, most = 0;
   for (const std::set<std::string>& owners : cluster.safe ? cluster.inSync : cluster.owners) {
@@ -119,6 +117,21 @@ void addCopyWaits(const ClusterResponse& cluster, Subject& subject) {
     subject.summary += "; " + copying->message;
 }
 
+// The map shows a failure only when a leader has marked the node as down.
+void addUnrecordedFailures(const ClusterResponse& cluster, Subject& subject) {
+  std::vector<std::string> silent;
+  for (const NodeResponse& node : cluster.nodes)
+    if (!answers(node) && !isAway(node) &&
+        std::ranges::any_of(cluster.owners, [&](const auto& owners) { return owners.contains(node.id); }))
+      silent.push_back(node.id);
+  if (!silent.empty())
+    subject.findings.push_back("the copies on " + firstOf(silent) + " may be unavailable, because " +
+                               (silent.size() == 1 ? "that node does" : "those nodes do") + " not respond");
+  if (cluster.leader.empty() && cluster.partitions > 0)
+    subject.findings.emplace_back(
+        "without a leader, no primary renews its lease, and no partition fails over");
+}
+
 }  // namespace
 
 Subject partitionsOf(const ClusterResponse& cluster) {
@@ -129,6 +142,7 @@ Subject partitionsOf(const ClusterResponse& cluster) {
   subject.addWarning(partitionCountWarning(cluster));
   subject.addWarning(rollbackWarning(cluster));
   subject.findings = applicationFindings(cluster);
+  addUnrecordedFailures(cluster, subject);
   addCopyWaits(cluster, subject);
   const bool isExplained = std::ranges::any_of(cluster.copyWaits, &CopyWaitResponse::isProblem);
   if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);

@@ -19,7 +19,7 @@ void writeSubjects(JsonText& json, const std::vector<Subject>& subjects) {
     for (const std::string& finding : subject.findings) json.string(finding);
     json.endArray().key("warnings").beginArray();
     for (const std::string& warning : subject.warnings) json.string(warning);
-    json.endArray().endObject();
+    json.endArray().flag("known", subject.isKnown).endObject();
   }
   json.endArray();
 }
@@ -45,6 +45,9 @@ void writeNodeResponses(JsonText& json, const ClusterResponse& cluster) {
     if (node.copyHook) sinks.push_back(*node.copyHook);
     for (const SinkAnswer& sink : sinks) {
       json.beginObject().field("name", sink.name).field("state", sink.state.text()).field("lag", sink.lag);
+      if (sink.storedLetters) json.field("dead_letters_stored", *sink.storedLetters);
+      if (sink.retrying) json.flag("retrying", true);
+      if (sink.failing) json.flag("failing", true);
       if (sink.kept > 0) json.field("kept", sink.kept);
       json.field("last_error", sink.lastError).endObject();
     }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "diagnosis/group_check.hpp"
 #include "diagnosis/placement_check.hpp"
 
 namespace clusterkit::diagnosis {
@@ -45,6 +46,12 @@ class Diagnosis : public testing::Test {
   Subject of(const std::string& name) const {
     const std::vector<Subject> all = diagnose(cluster_);
     return *std::find_if(all.begin(), all.end(), [&name](const Subject& s) { return s.name == name; });
+  }
+  std::vector<std::string> passed() const {
+    std::vector<std::string> names;
+    for (const Subject& subject : diagnose(cluster_))
+      if (subject.findings.empty() && subject.isKnown) names.push_back(subject.name);
+    return names;
   }
   void stop(int number) {
     node(number).status = "down";
@@ -151,6 +158,41 @@ TEST_F(Diagnosis, VotersThatRefuseTheCallerAreNoLostQuorum) {
   EXPECT_THAT(of("voters").findings, ElementsAre(HasSubstr("n2, n3 cannot be inspected from here")));
   cluster_.leader.clear();
   EXPECT_THAT(of("voters").findings, ElementsAre(HasSubstr("there is no quorum")));
+}
+
+TEST_F(Diagnosis, PassesNothingThatASilentNodeCouldContradict) {
+  cluster_.owners = {std::set<std::string>{"n1", "n2", "n3"}};
+  cluster_.followed = "kv";
+  node(1).plugins = {{"store", "sqlite", "running", ""}};
+  node(3).silence = "timed out";
+  EXPECT_THAT(passed(), ElementsAre("leader", "versions"));
+  EXPECT_EQ(of("clocks").summary, "agree; not known for n3");
+  EXPECT_EQ(of("partitions").summary, "64; 2 of 3 copies each");
+  EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("the copies on n3 may be unavailable")));
+  node(3).status = "left";
+  EXPECT_THAT(passed(), testing::IsSupersetOf({"nodes", "lag", "disks", "clocks", "sinks", "partitions"}));
+}
+
+TEST_F(Diagnosis, DoesNotNameASilentNodeAsTheLeader) {
+  node(1).silence = "connection refused";
+  EXPECT_EQ(of("leader").summary, "not confirmed, term 2");
+  EXPECT_THAT(of("leader").findings, ElementsAre(HasSubstr("n1 is the last known leader")));
+}
+
+TEST_F(Diagnosis, PassesNoReplicatedStateWithoutALeader) {
+  cluster_.leader.clear();
+  EXPECT_EQ(diagnose(cluster_).front().name, "leader");
+  EXPECT_THAT(passed(), ElementsAre("voters", "nodes", "disks", "clocks", "sinks"));
+  EXPECT_THAT(groupsOf({"1 with 2 partitions and 1 worker", {}}, cluster_).findings,
+              ElementsAre(HasSubstr("no lease is renewed")));
+  node(2).silence = node(3).silence = "connection refused";
+  EXPECT_THAT(passed(), IsEmpty());
+}
+
+TEST_F(Diagnosis, PassesNothingOnANodeThatKnowsNoMembers) {
+  cluster_ = {};
+  cluster_.nodes.emplace_back().id = "n1";
+  EXPECT_THAT(passed(), IsEmpty());
 }
 
 TEST_F(Diagnosis, ANewNodeSaysFirstWhatItWaitsFor) {
@@ -367,7 +409,8 @@ TEST_F(DiagnosisOnAnEngine, OneSurvivorIsNoLossOfAMajority) {
     stop(number);
     node(number).engine.reset();
   }
-  EXPECT_EQ(of("engine").summary, "etcd serves 1 of 1 node, a write is on 2 disks, 1 GiB of 2 GiB used");
+  EXPECT_EQ(of("engine").summary,
+            "etcd serves 1 of 1 node, a write is on 2 disks, 1 GiB of 2 GiB used; not known for n2, n3");
   EXPECT_THAT(screen(), testing::Not(HasSubstr("writes are refused")));
   cluster_.leader.clear();
   for (const char* word : {"voter", "majority", "recover"})

@@ -22,12 +22,12 @@ Response checkResponse(const CheckRound& round, CheckRights rights) {
       if (node.copyHook) node.copyHook->lastError.clear();
     }
   std::vector<diagnosis::Subject> subjects = diagnosis::diagnose(cluster);
-  if (round.groups) {
-    subjects.push_back({"groups", round.groups->summary, round.groups->findings});
-    if (!rights.groups && !subjects.back().findings.empty())
-      subjects.back().findings = {
+  if (auto groups = round.groups) {
+    if (!rights.groups && !groups->findings.empty())
+      groups->findings = {
           "some partitions have no worker: this token lacks the permission groups=read, which would show "
           "why"};
+    subjects.push_back(diagnosis::groupsOf(*std::move(groups), cluster));
   }
   const auto age = std::chrono::steady_clock::now() - round.begunAt;
   JsonText json;

@@ -27,6 +27,9 @@ TEST(Health, ANodeThatIsCutOffSaysSoEverywhere) {
     EXPECT_THAT(said.output, HasSubstr("knows no leader: this is its last known state"));
     EXPECT_THAT(said.output, HasSubstr(alone.id())) << "what it knows is shown all the same";
   }
+  EXPECT_THAT(ask("nodes").output, HasSubstr("no_response"));
+  EXPECT_THAT(ask("partitions").output,
+              testing::AllOf(HasSubstr("the last known owners"), testing::Not(HasSubstr("active"))));
   EXPECT_THAT(alone.get("/v1/status").body, HasSubstr(R"("health":"critical")"));
   EXPECT_THAT(alone.get("/nodes").body, HasSubstr(R"("has_leader":false,"age_ms":)"));
   EXPECT_THAT(alone.get("/health/detailed").body, HasSubstr("no leader is known"));
