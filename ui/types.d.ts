@@ -56,10 +56,10 @@ interface Member {
 }
 interface MemberDetail extends Member { version: string; joined_at: string; drain_requested: boolean; transport_address: string }
 interface Shares { total_partitions: number; partitions_per_node: Record<string, number>; replicas_per_node: Record<string, number> }
-interface DrainCost { partitions_to_move: number; live_nodes: number; copies: number; nodes_that_may_fail: number }
+interface DrainCost { partitions_to_move: number; copies_dropped: number; drain_waits_for?: string; live_nodes: number; copies: number; nodes_that_may_fail: number }
 
-interface Subject { subject: string; well: boolean; summary: string; findings: string[]; warnings: string[] }
-interface CheckedSink { name: string; state: string; lag: number; last_error: string; kept?: number }
+interface Subject { subject: string; well: boolean; known: boolean; summary: string; findings: string[]; warnings: string[] }
+interface CheckedSink { name: string; state: string; lag: number; last_error: string; kept?: number; dead_letters_stored?: number; retrying?: boolean; failing?: boolean }
 interface CheckedNode {
   id: string; answers: boolean; silence: string; problem: string; warnings: string[]; lag: number; sinks: CheckedSink[]; sinks_known: boolean;
   status: string; stall?: string; disk_delay_ms?: number;
@@ -102,18 +102,25 @@ interface Instance { service: string; id: string; node: string; address: string;
 interface KeyEntry { key: string; version: number; size: number; ttl?: string }
 /** Version 0: there is no value. `text` is missing for bytes that a text field would change. */
 interface Value { version: number; bytes: Uint8Array; text?: string; ttl: string; session: string }
+/** `text` has only \n. `chosen`: the user has selected `ends`. `pasted` has the kinds of line ends that were pasted. */
+interface Draft { text: string; ends: string; bom: string; ttl: string; chosen?: boolean; pasted: string[]; base: Value }
+type FieldEvent = ClipboardEvent & DragEvent & { target: HTMLInputElement & HTMLTextAreaElement };
 interface Session { id: string; name: string; node: string; checks: string[]; ttl: string; lock_delay: string; behavior: string }
-interface HeldLock { key: string; space: string; session: string; name: string; index: number }
+interface HeldLock { key: string; space: string; session: string; name: string; index: number; size?: number; value?: string }
 
-interface Sink {
+interface Sink extends CheckedSink {
   name: string; plugin: string; scope: string; state: string; delivered: number; lag: number; attempts: number; isolation: string;
   delivered_total: number; retries_total: number; dead_letters_total: number; last_error: string; crashed_at?: number; last_exit?: string;
   copies?: boolean; kept?: number;
 }
 interface MissingSink { name: string; lag: number }
 interface LoadedPlugin { kind: string; id: string; instance: string; version: string; file: string; state: string }
-interface Letter { given_up_at?: string; attempts?: number; reason: string; event?: ClusterEvent }
+interface Letter { node: string; seq?: number; given_up_at?: string; attempts?: number; reason: string; event?: ClusterEvent }
+interface LetterHolder { id: string; total?: number; silence?: string }
+interface Letters { scope: string; total: number; nodes: LetterHolder[]; letters: Letter[]; next?: number }
+interface Resent { sent: number; left: number; nodes: LetterHolder[]; last?: number; next?: number; failed?: { seq: number; node: string; message: string; outcome: string } }
 
 /** The other fields depend on the type: docs/reference/events.md. */
 interface ClusterEvent { seq: number; type: string; timestamp: string; by?: string; [field: string]: any }
-interface EventPage { events: ClusterEvent[]; last_seq: number; oldest_seq: number }
+interface EventPage { events: ClusterEvent[]; last_seq: number; oldest_seq: number; history?: EventHistory }
+interface EventHistory { seq: number; timestamp: string; older?: { seq: number; timestamp: string; types: string[] } }

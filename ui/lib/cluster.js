@@ -1,6 +1,7 @@
 // What several views read of the cluster. The node answers all of it from its own state, also without a majority.
 import { may } from './access.js';
 import { call } from './api.js';
+import { memo } from './dom.js';
 import { queryOf } from './route.js';
 import { read, use } from './store.js';
 
@@ -25,18 +26,28 @@ export const serviceList = () => read('v1/services');
 /** @returns {Resource<Check>} */
 export const check = () => read('v1/check');
 
-/** @param {string} id @returns {CheckedNode | undefined} */
-export const checkedNode = (id) => check().data?.nodes.find((node) => node.id === id);
+const byId = memo((/** @type {Check | undefined} */ result) => new Map(result?.nodes.map((node) => [node.id, node])));
+
+/** @param {string} id */
+export const checkedNode = (id) => byId(check().data).get(id);
 
 /**
  * The node's status, or 'no_response' or 'stalled' in place of 'active'. Only a leader marks a node as down, and it takes some seconds.
+ * Without a leader, an active node is 'unknown' until it is checked.
  * @param {Member} node
  */
 export function healthOf({ id, status: state }) {
-  const checked = state === 'active' && checkedNode(id);
-  if (!checked) return state;
+  if (state !== 'active') return state;
+  const checked = checkedNode(id);
+  if (!checked) return outage() ? 'unknown' : state;
   return !checked.answers ? 'no_response' : checked.stall ? 'stalled' : state;
 }
+
+/** @param {Member} node */
+export const isSilent = (node) => node.status === 'down' || (node.status !== 'left' && checkedNode(node.id)?.answers === false);
+
+/** A leader that may have failed is not shown as the leader. @param {Member} node */
+export const roleOf = (node) => (node.role === 'leader' && (isSilent(node) || outage()) ? 'unknown' : node.role);
 
 /** @returns {string} the headline while this node has no contact with a leader, otherwise empty */
 export function outage() {

@@ -16,10 +16,13 @@ import { redraw } from './frame.js';
  * @property {boolean} busy loading, or resting after that
  * @property {boolean} due
  * @property {number} tried
+ * @property {number} [began] while it loads
  */
 
 const EVERY_MS = 2000;
 const LONGEST_REST_MS = 1000;
+const OVERDUE_MS = 3000; // after its interval
+const SLOW_MS = 500; // A quicker reload replaces old data before anybody has read it.
 const KEPT = 40; // of other views, for the back button
 
 /** @type {Map<string, Entry>} the one that was asked for last comes last */
@@ -39,12 +42,15 @@ async function refresh(entry) {
     entry.due = false;
     const { signal } = entry.active;
     const began = performance.now();
+    entry.began = began;
     try {
       entry.resource = { data: await entry.load(signal, entry.resource.data), at: Date.now() };
     } catch (thrown) {
       if (signal.aborted) continue;
       const error = failureOf(thrown);
       entry.resource = error.status === 404 || error.status === 403 ? { error, at: Date.now() } : { ...entry.resource, error };
+    } finally {
+      entry.began = undefined;
     }
     entry.tried = performance.now();
     redraw();
@@ -89,6 +95,22 @@ export function read(target, options = {}) {
     sources.set(data, { text, etag: headers.get('ETag') ?? undefined });
     return data;
   }, options.every);
+}
+
+/**
+ * The age in ms of the oldest data that this frame has asked for so far. It includes the `age_ms` that a response had when the node sent it.
+ * `late`: some of the data is overdue, because its reload fails or is slow.
+ */
+export function freshness() {
+  let age = 0;
+  let late = false;
+  for (const { resource: { data, error, at }, every, began = Infinity } of asked) {
+    if (data === undefined) continue;
+    const held = Date.now() - at;
+    age = Math.max(age, held + (data?.age_ms ?? 0));
+    late ||= held > every + OVERDUE_MS && (Boolean(error) || performance.now() - began > SLOW_MS);
+  }
+  return { age, late };
 }
 
 /** After each frame: stops what it has not asked for. */

@@ -1,6 +1,7 @@
 // Says when the page shows old data, and where fresh data is.
 import { check, members, outage, pageAt, status } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
+import { freshness } from '../lib/store.js';
 import { sentence, span } from '../lib/words.js';
 import { badge, joined } from './basics.js';
 
@@ -16,6 +17,8 @@ function otherNodes(responds) {
 /** @param {Resource<Self>} contact @returns {{ state: Child, banner: Child, old: boolean }} */
 export function connection(contact) {
   const { data } = status();
+  const { age, late } = freshness(); // before the reads below, whose data the view does not show
+  const shownAge = `What you see is ${span(age)} old.`;
   const name = data?.node.id ?? 'The node';
   // Without a leader nobody marks a dead node as down, so only the check knows which nodes respond.
   const others = otherNodes((id) => Boolean(contact.error) || !outage() || Boolean(check().data?.nodes.some((node) => node.id === id && node.answers)));
@@ -26,12 +29,13 @@ export function connection(contact) {
   });
   if (contact.error) {
     const alert = contact.error.status ? sentence(contact.error.message) : `${name} does not respond.`;
-    return trouble('bad', 'no contact', alert, `${contact.data ? `What you see is ${span(Date.now() - contact.at)} old. ` : ''}Retrying.`);
+    return trouble('bad', 'no contact', alert, `${contact.data ? `${shownAge} ` : ''}Retrying.`);
   }
   if (data && outage()) {
-    const age = data.age_ms === null ? 'old' : `${span(data.age_ms)} old`;
-    return trouble('bad', 'no leader', `${outage()}.`, `${name} has no contact with a leader. Its data may be ${age}.`);
+    const old = data.age_ms === null ? 'old' : `${span(age)} old`;
+    return trouble('bad', 'no leader', `${outage()}.`, `${name} has no contact with a leader. Its data may be ${old}.`);
   }
-  if (data?.serving?.stalled) return trouble('bad', 'stalled', `${name} is not serving.`, `${sentence(data.serving.message ?? '')} Its data may be out of date.`);
+  if (data?.serving?.stalled) return trouble('bad', 'stalled', `${name} is not serving.`, `${sentence(data.serving.message ?? '')} Its data may be ${span(age)} old, or older.`);
+  if (late) return trouble('warn', 'delayed', 'Some data is out of date.', `${shownAge} Reloading.`);
   return { state: badge('live', 'good'), banner: null, old: false };
 }

@@ -17,6 +17,7 @@ const PATHS = {
   file: 'M6 3h8l4 4v14H6zM14 3v4h4',
   good: 'M5 12.5l5 5 9-10',
   warn: 'M12 4l9 16H3zM12 10v4M12 17h.01',
+  unknown: 'M8 9a4 4 0 116 3.5c-1.5.8-2 1.5-2 3M12 19h.01',
   theme: 'M20 14A8 8 0 1110 4a7 7 0 0010 10z',
 };
 

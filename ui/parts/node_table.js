@@ -1,5 +1,5 @@
 // The nodes with role, health, lag and share.
-import { check, healthOf, members, numberFor, shares } from '../lib/cluster.js';
+import { checkedNode, healthOf, members, numberFor, outage, roleOf, shares } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { number } from '../lib/words.js';
 import { badge, bar, code, faint, nodeLink, shown, urgency } from './basics.js';
@@ -14,13 +14,17 @@ export const troublesOf = (node, checked) =>
   [checked?.silence, checked?.problem, checked?.stall, slowDisk(checked),
     ...(checked?.warnings ?? []), node.no_partitions?.reason].flatMap((text) => text || []);
 
+/** Returns -1 if the lag is not known. @param {Member} node */
+export function lag({ id }) {
+  const checked = checkedNode(id);
+  return checked?.answers && !outage() ? checked.lag : -1;
+}
+
 /** @param {boolean} brief for the overview: the first few, those in trouble first */
 export function nodeTable(brief) {
-  const checked = new Map(check().data?.nodes.map((node) => [node.id, node]));
   const { data: share } = shares();
   const primaries = (/** @type {Member} */ node) => numberFor(share?.partitions_per_node, node.id) ?? 0;
   const copies = (/** @type {Member} */ node) => primaries(node) + (numberFor(share?.replicas_per_node, node.id) ?? 0);
-  const lag = (/** @type {Member} */ node) => (checked.get(node.id)?.answers ? checked.get(node.id)?.lag : undefined) ?? -1;
   return shown(members(), ({ nodes }) => {
     const most = Math.max(1, ...nodes.map(copies));
     /** @type {(Column<Member> | false)[]} */
@@ -30,10 +34,10 @@ export function nodeTable(brief) {
         title: 'Health', sort: (node) => urgency(healthOf(node)),
         cell: (node) => [
           badge(healthOf(node)),
-          !brief && troublesOf(node, checked.get(node.id)).map((text) => h('p.trouble', {}, text)),
+          !brief && troublesOf(node, checkedNode(node.id)).map((text) => h('p.trouble', {}, text)),
         ],
       },
-      { title: 'Role', cell: (node) => (node.role === 'leader' ? badge('leader', 'info') : faint(node.role)), sort: (node) => node.role ?? '' },
+      { title: 'Role', cell: (node) => (roleOf(node) === 'leader' ? badge('leader', 'info') : faint(roleOf(node))), sort: (node) => roleOf(node) ?? '' },
       !brief && { title: 'Address', cell: (node) => code(node.ip), style: 'wide' },
       !brief && nodes.some((node) => node.zone) && { title: 'Zone', cell: (node) => node.zone, sort: (node) => node.zone, style: 'wide' },
       { title: 'Lag', cell: (node) => (lag(node) < 0 ? faint('–') : number(lag(node))), sort: lag, style: brief ? 'number wide' : 'number' },
@@ -47,7 +51,7 @@ export function nodeTable(brief) {
     return table({
       label: 'Nodes', rows: nodes, key: (node) => node.id, columns: columns.filter((column) => column !== false),
       order: brief && nodes.length > 8 ? 'Health' : 'Node', size: brief ? 8 : 100,
-      text: (node) => `${node.id} ${node.name} ${node.status} ${node.role} ${node.ip} ${node.zone}`,
+      text: (node) => node.name,
     });
   });
 }

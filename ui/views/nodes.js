@@ -1,7 +1,7 @@
 // All nodes, and one of them.
 import { may } from '../lib/access.js';
 import { path } from '../lib/api.js';
-import { check, members, pageAt, rebalance, status, wholeList } from '../lib/cluster.js';
+import { checkedNode, healthOf, isSilent, members, pageAt, rebalance, roleOf, status, wholeList } from '../lib/cluster.js';
 import { partitions } from '../lib/maps.js';
 import { h } from '../lib/dom.js';
 import { MAP_EVENTS, NODE_EVENTS } from '../lib/event_log.js';
@@ -13,7 +13,7 @@ import { recentEvents } from '../parts/event_list.js';
 import { explanation } from '../parts/explain.js';
 import { lanes } from '../parts/lanes.js';
 import { nodeActions } from '../parts/node_actions.js';
-import { nodeTable, troublesOf } from '../parts/node_table.js';
+import { lag, nodeTable, troublesOf } from '../parts/node_table.js';
 import { rebalanceButton, rebalanceCard } from '../parts/rebalance.js';
 import { filter, shownList, table } from '../parts/table.js';
 import { sessionTable } from './locks.js';
@@ -22,7 +22,7 @@ import { addressOf } from './services.js';
 function list() {
   const all = members().data?.nodes;
   const { data: moves } = rebalance();
-  const below = all && `${all.filter((node) => node.status === 'active').length} of ${count(all.length, 'node')} active. Lag is the number of log entries that a node is behind.`;
+  const below = all && `${all.filter((node) => healthOf(node) === 'active').length} of ${count(all.length, 'node')} active. Lag counts the log entries that a node is behind.`;
   return [heading('Nodes', { below }, filter('Filter nodes'), rebalanceButton(moves)), h('div.card', {}, nodeTable(false)), moves && rebalanceCard(moves)];
 }
 
@@ -52,24 +52,23 @@ const sessionsCard = (node) =>
 
 /** @param {MemberDetail} node */
 function details(node) {
-  const checked = check().data?.nodes.find((one) => one.id === node.id);
   const all = members();
   const moves = rebalance().data?.rebalance;
   return [
-    troublesOf(node, checked).map((text) => note('warn', sentence(text))),
+    troublesOf(node, checkedNode(node.id)).map((text) => note('warn', sentence(text))),
     h('div.card', {}, padded(facts({
-      Role: node.role,
+      Role: roleOf(node),
       Name: node.name !== node.id && node.name,
       Address: node.id === status().data?.node.id ? code(node.ip) : h('a', { href: pageAt(node), title: 'Open the web UI of this node' }, code(node.ip)),
       Transport: code(node.transport_address),
       Zone: node.zone,
       Weight: node.weight,
-      Lag: checked?.answers && count(checked.lag, 'entry', 'entries'),
+      Lag: lag(node) >= 0 && count(lag(node), 'entry', 'entries'),
       Version: node.version,
       Joined: ago(node.joined_at),
     }))),
     explanation({ node: node.id }),
-    may('services') && [servicesCard(node.id), sessionsCard(node.id)],
+    may('services') && [h('div', { class: isSilent(node) && 'old' }, servicesCard(node.id)), sessionsCard(node.id)],
     card('Partitions', shown(partitions(), (map) => shown(all, ({ nodes }) => lanes(nodes, map.partitions, moves?.handoffs, node.id))),
       link(['partitions'], 'As a list', { q: exactly(node.id) })),
     recentEvents('Recent events', { types: NODE_EVENTS, text: exactly(node.id), count: 6 }),
@@ -81,8 +80,8 @@ function one(id) {
   /** @type {Resource<MemberDetail>} */
   const node = read(path`v1/nodes/${id}`);
   return [
-    heading(id, { above: [link(['nodes'], 'Nodes')], beside: node.data && badge(node.data.status) },
-      node.data && [h('a.button', { href: href(['simulate'], { fail: id }) }, 'What if it fails?'), nodeActions(node.data)]),
+    heading(id, { above: [link(['nodes'], 'Nodes')], beside: node.data && badge(healthOf(node.data)) },
+      node.data && [h('a.button', { href: href(['simulate'], { fail: id }) }, 'What if it fails?'), nodeActions({ ...node.data, status: healthOf(node.data) })]),
     shown(node, details),
   ];
 }

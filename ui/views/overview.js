@@ -50,7 +50,10 @@ function findingsOf({ subject, findings }) {
 }
 
 /** @param {Subject} one */
-const isClear = (one) => one.well && !one.warnings.length;
+const isClear = (one) => one.well && one.known && !one.warnings.length;
+
+/** @param {Subject} one */
+const isUnknown = (one) => one.well && !one.known;
 
 /** Returns the subject with its warnings in place of its findings. @param {Subject} one @returns {Subject} */
 const risksOf = (one) => ({ ...one, findings: one.warnings.filter((warning) => !CAUSED_BY_SERVICE.test(warning)).map((warning) => `Warning: ${warning}`) });
@@ -61,38 +64,32 @@ function failingServices() {
   return failing > 0 && [' There are critical instances in ', link(['services'], count(failing, 'service')), '.'];
 }
 
-/** During an outage the quorum comes first, and groups are not healthy, whatever their last known state. @param {Subject[]} subjects @returns {Subject[]} */
-function duringOutage(subjects) {
-  const stalled = subjects.map((one) => (one.subject === 'groups'
-    ? { ...one, well: false, findings: ['no lease is renewed without a leader, so workers stop when their leases expire', ...one.findings] }
-    : one));
-  return [...stalled.filter(isAboutQuorum), ...stalled.filter((one) => !isAboutQuorum(one))];
-}
-
 /** @param {Check} result */
 function verdict(result) {
   const checked = Date.now() - check().at + result.age_ms;
   const alarm = outage();
-  const subjects = alarm ? duringOutage(result.subjects) : result.subjects;
+  const { subjects } = result;
+  const old = checked > OLD_MS || Boolean(check().error);
   const troubled = subjects.filter((subject) => !subject.well);
   const causes = causesOnly(troubled, result.nodes);
   const findings = causes.flatMap((subject) => subject.findings).filter((finding) => !CAUSED_BY_SERVICE.test(finding)).length || 1;
   const risks = subjects.map(risksOf).filter((one) => one.findings.length);
   const warnings = risks.flatMap((one) => one.findings).length;
-  const healthy = `The cluster is healthy${warnings ? `, with ${count(warnings, 'warning')}` : ''}`;
+  const healthy = `The cluster ${old ? 'was' : 'is'} healthy${warnings ? `, with ${count(warnings, 'warning')}` : ''}`;
   const tone = alarm ? 'bad' : result.well ? 'good' : 'warn';
-  const toneOf = (/** @type {Subject} */ one) => (isClear(one) ? 'good' : alarm && isAboutQuorum(one) ? 'bad' : 'warn');
+  const toneOf = (/** @type {Subject} */ one) => (isClear(one) ? 'good' : isUnknown(one) ? 'calm' : alarm && isAboutQuorum(one) ? 'bad' : 'warn');
   return [
     h('div.verdict', { class: tone }, icon(tone === 'good' ? 'good' : 'warn'),
       h('div', {},
         h('h2', { 'aria-live': 'polite' }, alarm || (result.well ? healthy : `${count(findings, 'problem needs', 'problems need')} your attention`)),
-        h('p.faint', {}, `${subjects.length - troubled.length} of ${subjects.length} cluster checks `,
-          checked > OLD_MS ? `passed ${span(checked)} ago.` : 'pass.', failingServices()))),
+        h('p.faint', {}, `${subjects.filter((one) => one.well && one.known).length} of ${subjects.length} cluster checks `,
+          old ? `passed ${span(checked)} ago.` : 'pass.', failingServices()))),
     troubled.length > 0 && h('ul.findings', { class: tone }, causes.map(findingsOf)),
     risks.length > 0 && h('ul.findings.risks', { 'aria-label': 'Warnings' }, risks.map(findingsOf)),
     h('ul.subjects', {}, subjects.map((one) =>
-      h('li', { key: one.subject, class: toneOf(one) }, icon(isClear(one) ? 'good' : 'warn'),
-        h('div', {}, link([viewOf(one.subject)], one.subject), h('span.unseen', {}, isClear(one) ? ' is healthy: ' : one.well ? ' has a warning: ' : ' needs attention: '),
+      h('li', { key: one.subject, class: toneOf(one) }, icon(isClear(one) ? 'good' : isUnknown(one) ? 'unknown' : 'warn'),
+        h('div', {}, link([viewOf(one.subject)], one.subject),
+          h('span.unseen', {}, isClear(one) ? ' is healthy: ' : isUnknown(one) ? ' is not known: ' : one.well ? ' has a warning: ' : ' needs attention: '),
           h('p.faint', {}, one.summary.split('; warning: ')[0]))))),
   ];
 }

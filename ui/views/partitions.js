@@ -1,12 +1,12 @@
 // Where the partitions are, what moves, and why one is where it is.
 import { path } from '../lib/api.js';
-import { members, rebalance } from '../lib/cluster.js';
+import { healthOf, isSilent, members, rebalance } from '../lib/cluster.js';
 import { h, submitted, typed } from '../lib/dom.js';
 import { MAP_EVENTS } from '../lib/event_log.js';
-import { numberOf, partitions as partitionMap } from '../lib/maps.js';
+import { numberOf, partitions as partitionMap, silentNodes, stateOf } from '../lib/maps.js';
 import { amend, param, queryOf } from '../lib/route.js';
 import { read } from '../lib/store.js';
-import { count, number, spoken } from '../lib/words.js';
+import { count, number } from '../lib/words.js';
 import { ago, badge, card, empty, facts, faint, heading, joined, link, nodeLink, nodeLinks, padded, shown, toneOf, urgency } from '../parts/basics.js';
 import { recentEvents } from '../parts/event_list.js';
 import { explanation } from '../parts/explain.js';
@@ -22,23 +22,22 @@ function states(all) {
   return [...counts].sort(([a], [b]) => urgency(b) - urgency(a)).map(([state, n]) => badge(`${number(n)} ${state}`, toneOf(state)));
 }
 
-/** @param {string} id */
-const ownerLink = (id) => (members().data?.nodes.some((node) => node.id === id && node.status === 'down')
-  ? h('s', { title: 'This node is down' }, nodeLink(id), h('span.unseen', {}, ' (down)'))
-  : nodeLink(id));
-
-/** @param {string[]} ids */
-const ownerLinks = (ids) => (ids.length ? joined(ids.map(ownerLink)) : faint('none'));
+/** @param {string[]} ids @param {string[]} silent */
+const ownerLinks = (ids, silent = silentNodes()) => (ids.length
+  ? joined(ids.map((id) => (silent.includes(id)
+    ? h('s', { title: 'This node is down or does not respond' }, nodeLink(id), h('span.unseen', {}, ' (down)'))
+    : nodeLink(id))))
+  : faint('none'));
 
 /** @param {Partition[]} rows */
-const partitionTable = (rows) => table({
+const partitionTable = (rows, silent = silentNodes()) => table({
   label: 'Partitions', rows, key: numberOf, order: 'State', size: 16,
-  text: (row) => `${row.id} ${spoken(row.state)} ${row.primary_node} ${row.replica_nodes.join(' ')}`,
+  text: (row) => row.id,
   columns: [
     { title: 'Partition', cell: (row) => link(['partitions', row.id]), sort: numberOf },
     { title: 'State', cell: (row) => badge(row.state), sort: (row) => urgency(row.state) },
-    { title: 'Primary', cell: (row) => [ownerLink(row.primary_node), row.pinned_to && faint(` pinned to ${row.pinned_to}`)], sort: (row) => row.primary_node },
-    { title: 'Replicas', cell: (row) => ownerLinks(row.replica_nodes), style: 'grow wide' },
+    { title: 'Primary', cell: (row) => [ownerLinks([row.primary_node], silent), row.pinned_to && faint(` pinned to ${row.pinned_to}`)], sort: (row) => row.primary_node },
+    { title: 'Replicas', cell: (row) => ownerLinks(row.replica_nodes, silent), style: 'grow wide' },
     { title: 'Epoch', cell: (row) => row.epoch, sort: (row) => row.epoch, style: 'number wide' },
   ],
 });
@@ -46,7 +45,7 @@ const partitionTable = (rows) => table({
 /** `writable` has only the owners that take writes. @param {Member} node @param {KeyOwner[]} writable */
 function keyOwner(node, writable) {
   const copy = writable.find((owner) => owner.node === node.id);
-  const state = !copy ? 'offline' : copy.in_sync ? 'in_sync' : 'catching_up';
+  const state = isSilent(node) ? healthOf(node) : !copy ? 'offline' : copy.in_sync ? 'in_sync' : 'catching_up';
   return h('div', {}, nodeLink(node.id), copy?.address && faint(' ', copy.address), (node.application || state !== 'in_sync') && [' ', badge(state)]);
 }
 
@@ -104,10 +103,10 @@ function one(id) {
   const found = read(path`v1/partitions/${id}`);
   const some = (/** @type {string[] | undefined} */ nodes) => (nodes?.length ? nodeLinks(nodes) : null);
   return [
-    heading(id, { above: [link(['partitions'], 'Partitions')], beside: found.data && badge(found.data.state) }),
+    heading(id, { above: [link(['partitions'], 'Partitions')], beside: found.data && badge(stateOf(found.data)) }),
     shown(found, (partition) => [
       h('div.card', {}, padded(facts({
-        Primary: ownerLink(partition.primary_node),
+        Primary: ownerLinks([partition.primary_node]),
         Replicas: ownerLinks(partition.replica_nodes),
         Epoch: partition.epoch,
         'Pinned to': partition.pinned_to && nodeLink(partition.pinned_to),
