@@ -59,7 +59,7 @@ clusterkit_test(config_test LABEL unit FOLDERS config datadir SOURCES config/con
 target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config"
   CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(config_test store-memory store-sqlite)
-clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends clients/cpp/embedded daemon
+clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends node/letters clients/cpp/embedded daemon
   LINK clusterkit_daemon clusterkit_embedded clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft store-memory store-sqlite transport-inproc transport-zmq)

@@ -1,7 +1,5 @@
 // `clusterkit sink`: shows and controls the hook sinks of one node.
 #include <optional>
-#include <set>
-#include <sstream>
 #include <utility>
 
 #include "base/api_states.hpp"
@@ -9,48 +7,44 @@
 #include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
+#include "cli/remote/dead_letters.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
-
-constexpr std::size_t kNewestLetters = 20, kLettersOfAPage = 100;
 
 std::string sinkTarget(const Arguments& arguments) {
   if (arguments.word(0).empty()) arguments.refuse("the name is empty");
   return "/v1/sinks/" + http::percentEncode(arguments.word(0));
 }
 
-std::string parseEventNumber(const Arguments& arguments) {
-  if (!http::parseDecimal(arguments.word(1)))
-    arguments.refuse("'" + arguments.word(1) + "' is not an event number");
-  return arguments.word(1);
+std::uint64_t parseEventNumber(const Arguments& arguments, const std::string& word) {
+  const auto number = http::parseDecimal(word);
+  if (!number) arguments.refuse("'" + word + "' is not an event number");
+  return *number;
+}
+
+LetterChoice parseLetterChoice(const Arguments& arguments) {
+  if (arguments.word(0).empty()) arguments.refuse("the name is empty");
+  if (arguments.value("--node") == "") arguments.refuse("the node is empty");
+  return {arguments.word(0), arguments.value("--node").value_or("")};
 }
 
 Span highlightedCount(const JsonBody& sink, const char* field, Tone tone) {
   return {cell(sink, field), sink.number(field) > 0U ? tone : Tone::Plain};
 }
 
-// The API reports "running" also while deliveries fail. A success clears the last error.
+// A pipe gets the API's state, which is "running" also while deliveries fail.
 Span stateOf(const JsonBody& sink) {
   const std::string state = cell(sink, "state");
-  const bool retries = stateIn<SinkState>(sink, "state") == SinkState::Running &&
-                       sink.number("attempts") > 0U && !sink.text("last_error").value_or("").empty();
-  return retries ? Span(state, Tone::Warning, "retrying") : stateSpan(state);
+  if (sink.flag("retrying") == true) return {state, Tone::Warning, "retrying"};
+  return sink.flag("failing") == true ? Span(state, Tone::Bad, "failing") : stateSpan(state);
 }
 
 // A sink in standby has nothing to deliver, however old its cursor is.
 Span lagOf(const JsonBody& sink) {
   if (stateIn<SinkState>(sink, "state") == SinkState::Standby) return {cell(sink, "lag"), Tone::Plain, "-"};
   return highlightedCount(sink, "lag", Tone::Warning);
-}
-
-// A library's error may have several lines. A terminal gets them as one.
-Span errorSpan(const std::string& error, Tone tone = Tone::Plain) {
-  std::istringstream words(error);
-  std::string folded;
-  for (std::string word; words >> word;) folded.append(folded.empty() ? "" : " ").append(word);
-  return {error, tone, folded};
 }
 
 // Returns "-" unless the hook has failed for some partition.
@@ -74,7 +68,7 @@ Table factsOfSink(const JsonBody& sink, bool forPeople) {
   else if (!forPeople || stateIn<SinkState>(sink, "state") != SinkState::Standby)
     add(forPeople ? "cursor" : "place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") +
                                             ", " + cell(sink, "lag") + " behind");
-  add(forPeople ? "total" : "so far",
+  add(forPeople ? "since start" : "so far",
       cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") +
           (forPeople ? " retried, " : " repeated, ") + cell(sink, "dead_letters_total") +
           (forPeople ? " dead-lettered" : " given up"));
@@ -94,75 +88,16 @@ Table factsOfSink(const JsonBody& sink, bool forPeople) {
   return table;
 }
 
-struct Letters {
-  std::uint64_t total = 0, overwritten = 0;
-  std::vector<JsonBody> newest;
-};
-
-Letters lettersOf(const Session& session, const std::string& sink, bool all) {
-  Letters letters;
-  for (;;) {
-    const auto response =
-        session.client.get(sink + "/dead-letters?offset=" + std::to_string(letters.newest.size()) +
-                           "&limit=" + std::to_string(all ? kLettersOfAPage : kNewestLetters));
-    const JsonBody page = answerIn(checked(response));
-    const std::vector<JsonBody> some = listIn(page, "letters");
-    if (letters.newest.empty()) letters.total = page.requiredNumber("total");
-    letters.overwritten = page.number("overwritten").value_or(0);
-    letters.newest.insert(letters.newest.end(), some.begin(), some.end());
-    if (!all || some.empty() || letters.newest.size() >= letters.total) return letters;
-  }
-}
-
-void printLetters(Printer& out, const Letters& letters) {
-  if (letters.overwritten != 0)
-    out.line({"the size limit has overwritten " + counted(letters.overwritten, "dead letter") +
-                  " since the node started",
-              Tone::Bad});
-  if (letters.total == 0) return out.line("no dead letters");
-  Table table({"DEAD LETTER", "TYPE", out.terminal().present ? "WHEN" : "GIVEN UP", "ATTEMPTS", "REASON"});
-  for (const JsonBody& letter : letters.newest) {
-    const JsonBody event = letter.object("event").value_or(JsonBody("{}"));
-    table.add({cell(event, "seq"), cell(event, "type"), timeSpan(cell(letter, "given_up_at")),
-               cell(letter, "attempts"), errorSpan(cell(letter, "reason"))});
-  }
-  out.table(table);
-  if (letters.total > letters.newest.size())
-    out.line("and " + std::to_string(letters.total - letters.newest.size()) +
-             " older ones; --all shows them");
-}
-
-void controlSink(const Session& session, const Arguments& arguments, const std::string& action,
-                 const std::string& done) {
-  if (const auto sink =
-          shown(session, checked(session.client.post(sinkTarget(arguments) + "/" + action, ""))))
+void printControlled(const Session& session, const http::ClientAnswer& response, const std::string& done) {
+  if (const auto sink = shown(session, checked(response)))
     session.out.spans({"sink " + cell(*sink, "name") + " " + done + "; state ",
                        stateSpan(cell(*sink, "state")),
                        ", " + counted(sink->requiredNumber("lag"), "event") + " behind"});
 }
 
-// A letter that is refused stays, and does not hold up the others.
-void sendAllLetters(const Session& session, const std::string& sink) {
-  const Letters letters = lettersOf(session, sink, true);
-  std::set<std::uint64_t> events;
-  for (const JsonBody& letter : letters.newest)
-    if (const auto event = letter.object("event")) events.insert(event->requiredNumber("seq"));
-  std::uint64_t left = 0;
-  std::string firstRefusal;
-  for (const std::uint64_t seq : events) {
-    const auto response = session.client.post(sink + "/dead-letters/" + std::to_string(seq) + "/send", "");
-    try {
-      checked(response);
-    } catch (const RequestRefused& refusal) {
-      if (response.status != 409) throw;
-      if (left++ == 0) firstRefusal = "event " + std::to_string(seq) + ": " + refusal.what();
-    }
-  }
-  const std::uint64_t sent = events.size() - left;
-  JsonText json;
-  if (shown(session, json.beginObject().field("sent", sent).field("left", left).endObject().take()))
-    session.out.line("sent " + counted(sent, "dead letter"));
-  if (left != 0) throw RequestRefused(counted(left, "dead letter") + " left; " + firstRefusal);
+void controlSink(const Session& session, const Arguments& arguments, const std::string& action,
+                 const std::string& done) {
+  printControlled(session, session.client.post(sinkTarget(arguments) + "/" + action, ""), done);
 }
 
 }  // namespace
@@ -171,11 +106,20 @@ void listSinks(const Session& session, const Arguments&) {
   const auto response = shown(session, checked(session.client.get("/v1/sinks")));
   if (!response) return;
   Table table({"SINK", "PLUGIN", "STATE", "LAG", "DELIVERED",
-               session.forPeople() ? "DEAD-LETTERED" : "GIVEN UP", "LAST ERROR"});
-  for (const JsonBody& sink : listIn(*response, "sinks"))
-    table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateOf(sink), lagOf(sink),
-               cell(sink, "delivered_total"), highlightedCount(sink, "dead_letters_total", Tone::Bad),
+               session.forPeople() ? "DEAD LETTERS" : "GIVEN UP", "LAST ERROR"});
+  std::vector<std::string> notes;
+  for (const JsonBody& sink : listIn(*response, "sinks")) {
+    const StoredLetters stored = countLetters(session, sink);
+    if (stored.total != 0)
+      notes.push_back("sink " + cell(sink, "name") + " has dead letters: " + stored.text);
+    table.add({cell(sink, "name"),
+               cell(sink, "plugin", "-"),
+               stateOf(sink),
+               lagOf(sink),
+               cell(sink, "delivered_total"),
+               {cell(sink, "dead_letters_total"), stored.total != 0 ? Tone::Bad : Tone::Plain, stored.text},
                errorSpan(cell(sink, "last_error", firstFailureOf(sink).c_str()))});
+  }
   for (const JsonBody& sink : response->objects("missing"))
     table.add({cell(sink, "name"),
                "-",
@@ -189,24 +133,33 @@ void listSinks(const Session& session, const Arguments&) {
                highlightedCount(program, "lag", Tone::Warning), "-", "-",
                errorSpan(firstFailureOf(program))});
   session.out.table(table, "this node has no sinks");
+  if (session.forPeople()) return;
+  // The columns in a pipe are fixed, so the stored letters go to standard error.
+  session.out.flush();
+  for (const std::string& note : notes) say(note);
 }
 
 void showSink(const Session& session, const Arguments& arguments) {
-  const std::string target = sinkTarget(arguments), body = checked(session.client.get(target));
-  const JsonBody sink = answerIn(body);
-  const Letters letters = lettersOf(session, target, arguments.has("--all"));
+  const LetterChoice choice = parseLetterChoice(arguments);
+  const auto response = session.client.get(sinkTarget(arguments));
+  const bool all = arguments.has("--all");
+  const auto merged = readMergedLetters(session, choice, all);
+  // A sink that only other nodes have has no status here.
+  const bool isHere = response.status != 404 || !merged;
+  const std::string body = isHere ? checked(response) : "{}";
   if (session.output == Output::Table) {
-    session.out.table(factsOfSink(sink, session.forPeople()));
-    session.out.line();
-    return printLetters(session.out, letters);
+    if (isHere) {
+      session.out.table(factsOfSink(answerIn(body), session.forPeople()));
+      session.out.line();
+    }
+    return printLetters(session.out, merged ? *merged : readOwnLetters(session, choice.sink, all));
   }
   JsonText json;
-  json.beginObject().field("total", letters.total);
-  if (letters.overwritten != 0) json.field("overwritten", letters.overwritten);
-  json.key("letters").beginArray();
-  for (const JsonBody& letter : letters.newest) letter.write(json);
-  session.out.json(body.substr(0, body.rfind('}')) +
-                   ",\"dead_letters\":" + json.endArray().endObject().text() + "}");
+  json.beginObject();
+  if (isHere) writeLetters(json.key("dead_letters"), readOwnLetters(session, choice.sink, all));
+  if (merged) writeLetters(json.key("cluster_dead_letters"), *merged);
+  const std::string letters = json.endObject().take();
+  session.out.json(isHere ? body.substr(0, body.rfind('}')) + "," + letters.substr(1) : letters);
 }
 
 void pauseSink(const Session& session, const Arguments& arguments) {
@@ -246,16 +199,24 @@ void retireSink(const Session& session, const Arguments& arguments) {
 }
 
 void replaySink(const Session& session, const Arguments& arguments) {
-  const std::string since = parseEventNumber(arguments);
+  const std::string since = std::to_string(parseEventNumber(arguments, arguments.word(1)));
   controlSink(session, arguments, "replay?since=" + since, "continues after event " + since);
 }
 
 void sendLetter(const Session& session, const Arguments& arguments) {
-  if (arguments.has("--all") == (arguments.words().size() > 1))
-    arguments.refuse("give either EVENT or --all");
-  if (arguments.has("--all")) return sendAllLetters(session, sinkTarget(arguments));
-  const std::string seq = parseEventNumber(arguments);
-  controlSink(session, arguments, "dead-letters/" + seq + "/send", "has received event " + seq + " again");
+  const bool all = arguments.has("--all");
+  if (all == (arguments.words().size() > 1)) arguments.refuse("give either EVENT or --all");
+  if (!all && (arguments.has("--from") || arguments.has("--force")))
+    arguments.refuse("--from and --force need --all");
+  const LetterChoice choice = parseLetterChoice(arguments);
+  session.client.setTimeouts({.answer = std::chrono::seconds(35)});  // The node waits 30 s for the sink.
+  if (all)
+    return sendAllLetters(session, choice,
+                          parseEventNumber(arguments, arguments.value("--from").value_or("0")),
+                          arguments.has("--force"));
+  const std::uint64_t seq = parseEventNumber(arguments, arguments.word(1));
+  if (const auto own = sendOneLetter(session, choice, seq))
+    printControlled(session, *own, "has received event " + std::to_string(seq) + " again");
 }
 
 }  // namespace clusterkit::cli

@@ -37,7 +37,12 @@ std::string retriesOf(const SinkAnswer& sink, const std::string& error) {
   return text + "; to give up only this event, run clusterkit sink skip " + sink.name + " on that node";
 }
 
-// This and the next two functions return the rest of a sentence that begins with the sink's name, or nothing.
+std::string resendAdvice(const SinkAnswer& sink) {
+  return std::format(
+      "see clusterkit sink show {0}, repair the receiver, and run clusterkit sink send {0} --all", sink.name);
+}
+
+// The next four functions return the rest of a sentence that begins with the sink's name, or nothing.
 std::string deliveryProblemOf(const SinkAnswer& sink) {
   const auto run = [&sink](const std::string& verb) {
     return "run clusterkit sink " + verb + " " + sink.name + " on that node";
@@ -62,8 +67,15 @@ std::string deliveryProblemOf(const SinkAnswer& sink) {
            " recently: see the node's log, fix the cause, and " + run("reload");
   if (sink.recentDeadLetters > 0)
     return " has had " + amount(sink.recentDeadLetters, "new dead letter") +
-           ", which is reported for ten minutes: to list those that are left, " + run("show");
+           (sink.storedLetters ? std::format(", and stores {}", *sink.storedLetters) : "") + ": " +
+           resendAdvice(sink);
   return {};
+}
+
+// The finding about new dead letters ends after ten minutes or with a restart, but the letters stay.
+std::string oldLettersOf(const SinkAnswer& sink) {
+  if (sink.storedLetters.value_or(0) == 0 || sink.recentDeadLetters != 0) return {};
+  return " stores " + amount(*sink.storedLetters, "dead letter") + ": " + resendAdvice(sink);
 }
 
 std::string lossOf(const SinkAnswer& sink) {
@@ -156,11 +168,16 @@ Subject sinksOf(const ClusterResponse& cluster) {
       const std::size_t before = subject.findings.size();
       for (const std::string& problem : {deliveryProblemOf(sink), lossOf(sink), absenceOf(sink, cluster)})
         if (!problem.empty()) subject.findings.push_back("sink " + sink.name + " of " + node.id + problem);
+      if (const std::string letters = oldLettersOf(sink); !letters.empty())
+        subject.addWarning("sink " + sink.name + " of " + node.id + letters);
       if (subject.findings.size() != before) continue;
       // The receiver may still be starting, so the first failures do not fail the check.
       if (sink.state == SinkState::Running && !sink.hasDelivered && !sink.lastError.empty())
         subject.addWarning("sink " + sink.name + " of " + node.id + " has only failed so far (" +
                            sink.lastError + ")");
+      else if (sink.failing)
+        subject.addWarning("sink " + sink.name + " of " + node.id + " has given up its latest event" +
+                           (sink.lastError.empty() ? "" : " (" + sink.lastError + ")"));
       else if (sink.failed.count == 0)
         ++healthy;
     }

@@ -138,6 +138,16 @@ void EventJournal::sendAgain(std::string_view sink, OutgoingEvent letter, HookSi
                                      });
 }
 
+void EventJournal::settleLetters(std::string_view sink) {
+  const Entry* entry = find(sink);
+  if (entry != nullptr && entry->sink->ofEvents() != nullptr) entry->sink->ofEvents()->settleLetters();
+}
+
+std::optional<SinkStatus> EventJournal::status(std::string_view sink) const {
+  const Entry* entry = find(sink);
+  return entry != nullptr ? std::optional(statusOf(*entry)) : std::nullopt;
+}
+
 std::optional<Failure> EventJournal::cannotReplace(std::string_view sink,
                                                    std::optional<SinkScope> scope) const {
   const Entry* entry = find(sink);

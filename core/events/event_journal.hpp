@@ -66,6 +66,10 @@ class EventJournal final : public ClusterObserver {
   void skip(std::string_view sink, HookSink::Answered answered, const std::string& by = {});
   void sendAgain(std::string_view sink, OutgoingEvent letter, HookSink::Answered answered,
                  const std::string& by = {});
+  // See HookSink::settleLetters(). It has no effect on an unknown name.
+  void settleLetters(std::string_view sink);
+  // Returns nothing for an unknown name.
+  std::optional<SinkStatus> status(std::string_view sink) const;
   bool has(std::string_view sink) const { return find(sink) != nullptr; }
   // Whether replace() would begin now, for a new sink of this scope or, without one, of any. NotFound: an
   // unknown name. Conflict: the scope is another one, or it is being replaced. Unavailable: the node stops.

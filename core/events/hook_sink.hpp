@@ -85,6 +85,8 @@ class HookSink final : public RunningSink {
   void skip(Answered answered);
   // Delivers an event that was given up: once, alone, and before the events that wait. The cursor stays.
   void sendAgain(OutgoingEvent letter, Answered answered);
+  // Forgets the failures that caused dead letters. Call it when the last stored one has been delivered.
+  void settleLetters();
   SinkStatus status() const override;
   // Returns nothing if a rebalance need not wait for this sink: it takes no partition events, is paused, has
   // failed, or is served by another node.

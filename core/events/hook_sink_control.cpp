@@ -82,6 +82,13 @@ void HookSink::deliverLetter() {
   }));
 }
 
+// An event that waits for its next attempt keeps its error.
+void HookSink::settleLetters() {
+  statistics_.settleLetters();
+  const bool retries = schedule_.headFailures() != 0 || notices_.headFailures() != 0;
+  if (phase_ != Phase::Failed && !retries) lastError_.clear();
+}
+
 void HookSink::change(const Edit& edit, const std::string& by, Answered answered) {
   switch (phase_) {
     case Phase::Standby: return changeElsewhere(edit, by, std::move(answered));

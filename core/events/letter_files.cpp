@@ -81,7 +81,11 @@ void LetterFiles::keep(Letter letter, Kept kept) {
   const bool taken =
       workers_.tryRun([&loop = loop_, &log = log_, place = place_, letter = std::move(letter), answer]() {
         SinkAnswer result = write(*place, log, letter);
-        loop.post([answer, result = std::move(result)]() mutable { (*answer)(std::move(result)); });
+        loop.post([place, sink = letter.sink, count = place->tryCount(letter.sink), answer,
+                   result = std::move(result)]() mutable {
+          place->counts[sink].letters = count;
+          (*answer)(std::move(result));
+        });
       });
   if (!taken) loop_.post([answer] { (*answer)({Status::Again, "the workers are busy", {}}); });
 }
@@ -89,6 +93,14 @@ void LetterFiles::keep(Letter letter, Kept kept) {
 LetterFiles::Files& LetterFiles::Place::filesOf(const std::string& sink) {
   Files fresh{LetterIndex(folder / (sink + ".1.jsonl")), LetterIndex(folder / (sink + ".jsonl"))};
   return files.try_emplace(sink, std::move(fresh)).first->second;
+}
+
+// A request for the letters themselves reports the error.
+std::optional<std::uint64_t> LetterFiles::Place::tryCount(const std::string& sink) try {
+  const std::lock_guard lock(mutex);
+  return filesOf(sink).count();
+} catch (const std::system_error&) {
+  return std::nullopt;
 }
 
 void LetterFiles::rotateIfFull(Files& files, Log& log, const std::string& sink) {

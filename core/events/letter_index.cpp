@@ -103,9 +103,15 @@ std::vector<std::string> LetterIndex::newest(std::uint64_t offset, std::uint64_t
   return found;
 }
 
+std::optional<EventSeq> LetterIndex::firstFrom(EventSeq seq) {
+  refresh();
+  const auto entry = bySeq_.lower_bound(seq);
+  return entry != bySeq_.end() ? std::optional(entry->first) : std::nullopt;
+}
+
 std::string LetterIndex::find(EventSeq seq) {
   refresh();
-  if (!seq || !bySeq_.contains(seq)) return {};
+  if (!bySeq_.contains(seq)) return {};
   const Line& line = lines_[std::prev(bySeq_.upper_bound(seq))->second];
   return PartReader{file_}.read(line.offset, line.size - 1);
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,8 @@ class LetterIndex {
   std::uint64_t count();
   // Returns up to `limit` lines, the newest first, after skipping the newest `offset`.
   std::vector<std::string> newest(std::uint64_t offset, std::uint64_t limit);
+  // Returns the first event from `seq` on that has a line. A damaged line counts as event 0.
+  std::optional<EventSeq> firstFrom(EventSeq seq);
   // Returns the newest line about this event, or an empty string.
   std::string find(EventSeq seq);
   // Removes all lines about this event. That is durable when the call returns.

@@ -5,6 +5,7 @@ namespace clusterkit {
 void SinkStatistics::addDelivered(std::size_t events) {
   delivered_ += events;
   failuresInARow_ = 0;
+  gaveUpLatest_ = false;
   meters_.delivered.add(static_cast<double>(events));
 }
 
@@ -27,7 +28,13 @@ void SinkStatistics::addRetryOfPostponedGap() {
 void SinkStatistics::addGivenUp() {
   ++failuresInARow_;
   ++givenUp_;
+  gaveUpLatest_ = true;
   meters_.deadLetters.add(1);
+}
+
+void SinkStatistics::settleLetters() {
+  recentLetters_ = {};
+  gaveUpLatest_ = false;
 }
 
 const Gap* SinkStatistics::addIfNewGap(const std::shared_ptr<const ClusterEvent>& event, MonotonicTime now) {
@@ -52,6 +59,7 @@ void SinkStatistics::fill(SinkStatus& status, MonotonicTime now) const {
   status.deliveredTotal = delivered_;
   status.retriesTotal = retries_;
   status.deadLettersTotal = givenUp_;
+  status.gaveUpLatest = gaveUpLatest_;
   status.gapsTotal = gaps_;
   status.recentDeadLetters = recentLetters_.count(now);
   status.recentGaps = recentGaps_.count(now);

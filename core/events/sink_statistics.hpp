@@ -30,6 +30,8 @@ class SinkStatistics {
   void addRetryOfPostponedGap();
   void addGivenUp();
   void addKeptLetter(MonotonicTime now) { recentLetters_.add(now); }
+  // Ends the reports of recent dead letters, because none is left.
+  void settleLetters();
   // Returns the event's gap, or null if the event is no gap or is the one that was counted last.
   const Gap* addIfNewGap(const std::shared_ptr<const ClusterEvent>& event, MonotonicTime now);
   void addDuration(Duration took) { meters_.seconds.observe(std::chrono::duration<double>(took).count()); }
@@ -43,6 +45,7 @@ class SinkStatistics {
  private:
   SinkMeters meters_;
   std::uint64_t delivered_ = 0, retries_ = 0, givenUp_ = 0, gaps_ = 0, failuresInARow_ = 0;
+  bool gaveUpLatest_ = false;
   RecentFailures recentLetters_, recentGaps_, recentGapEvents_;
   std::weak_ptr<const ClusterEvent> lastGap_;
 };

@@ -40,6 +40,7 @@ struct SinkStatus {
   FailedPartitions failed;
   std::string retriedType;  // This is the type of the event whose attempts are counted, if one has failed.
   bool movesData = false;
+  bool gaveUpLatest = false;  // It has given up an event, and has delivered none since.
 };
 
 }  // namespace clusterkit

@@ -1,6 +1,7 @@
 // The interface through which front ends inspect and control the hook sinks of a node.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -40,6 +41,10 @@ struct SinkView {
   std::string retriedType =
       {};                  // This is the type of the event whose attempts are counted, if one has failed.
   bool movesData = false;  // It is a data hook, for which moves wait.
+  // This many dead letters are on the node's disk. It is unset until the node has counted them.
+  std::optional<std::uint64_t> storedLetters = {};
+  bool retrying = false;  // It runs, and repeats a delivery that has failed.
+  bool failing = false;   // It has recent dead letters, or has given up its latest event.
 };
 
 struct PauseSink {};
@@ -64,6 +69,52 @@ struct DeadLetterPage {
   std::uint64_t overwritten = 0;     // The size limit has removed this many since the node started.
 };
 
+// LetterRange selects dead letters of a sink across the cluster.
+struct LetterRange {
+  std::string sink;
+  std::string node = {};  // If it is empty, all nodes are asked.
+  EventSeq from = {};     // Letters about earlier events are left out. A damaged letter counts as event 0.
+};
+
+// LetterHolder is a node that has the sink, or may have it.
+struct LetterHolder {
+  std::string node;
+  std::uint64_t total = 0, overwritten = 0;
+  std::string silence = {};  // If it is not empty, it says why the node's letters are unknown.
+};
+
+struct MergedLetters {
+  struct Letter {
+    EventSeq seq;
+    std::string node;
+    std::string json;  // It is a JSON object with at least one field.
+  };
+  std::vector<Letter> letters;  // They are ordered by event, and then by node.
+  std::vector<LetterHolder> holders;
+  EventSeq next;  // The next page begins here. It is 0 on the last page.
+  bool leaderScope = false;
+};
+
+struct ResendRequest {
+  LetterRange range;
+  bool single = false;  // Only the event `range.from` is sent.
+  bool force = false;   // The letters of a leader's sink are sent although a node is silent.
+  std::string by = {};
+};
+
+struct ResendReport {
+  struct Stop {
+    EventSeq seq;
+    std::string node;
+    Failure why;  // With FailureKind::Unknown, the event may have been delivered.
+  };
+  std::uint64_t sent = 0;
+  EventSeq last;                      // This event was delivered last, or it is 0.
+  EventSeq next;                      // Another request must continue here, unless it is 0.
+  std::optional<Stop> failed;         // No later letter was sent.
+  std::vector<LetterHolder> holders;  // Their totals are the letters that are left.
+};
+
 struct RetiredSink {
   std::uint64_t events = 0;  // At most this many events were waiting for it.
 };
@@ -82,6 +133,12 @@ class SinkApi {
   // name.
   virtual void listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
                                Callback<DeadLetterPage> done) = 0;
+  // Lists the letters of up to `limit` events, the oldest first. Fails with NotFound if the node is unknown
+  // or no node has the sink, and with Unavailable if no node that may have it responds.
+  virtual void listMergedLetters(LetterRange range, std::uint64_t limit, Callback<MergedLetters> done) = 0;
+  // Sends letters in that order for a short time, each through the sink of the node that stores it. Fails as
+  // listMergedLetters() does, and with Refused if a silent node may have older letters of a leader's sink.
+  virtual void resendLetters(ResendRequest request, Callback<ResendReport> done) = 0;
   // Lists the sinks whose events the node keeps although their sections are gone.
   virtual void listMissingSinks(Callback<std::vector<MissingSink>> done) = 0;
   // Deletes the backlog of such a sink. Fails with NotFound for any other name.

@@ -166,7 +166,9 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
       [this](const SinkSettings& sink, const ChosenPlugin& plugin) { return probedSink(sink, plugin); },
       [this](ChosenSink sink) { sinkTaken(std::move(sink)); });
   control_ = std::make_unique<JournalControl>(base_.loop, base_.coordinator, *journal_, *roster_,
-                                              deadLetters_, *reload_);
+                                              deadLetters_, *reload_, settings_.node.id, run.boot);
+  // The first status already has the numbers, unless the disk is slow.
+  for (const SinkSettings& sink : settings_.sinks) deadLetters_.count(sink.rules.name);
   const auto missing = pendingRejoin(settings_.node.dataDir) ? MissingCursor::Lost : MissingCursor::NewSink;
   for (std::size_t i = 0; i < ports_.size(); ++i)
     journal_->add(placed(settings_.sinks[i], plugins_[i], std::move(ports_[i]),

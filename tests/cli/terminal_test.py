@@ -75,8 +75,8 @@ class EveryCommand(Story):
         yield Step("service deregister web", "web at node n1 is deregistered")
         session = json.loads(ask(self.nodes[0].address, "POST", "/v1/sessions", {"name": POISON, "ttl": "1h"})[1])
         yield Step("sessions", re.escape(r"\x1b[2J\x0d\x0aFORGED\x07\x7f\u009b\u202e"))
-        ask(self.nodes[0].address, "PUT", f"/v1/kv/jobs/backup?acquire={session['id']}")
-        yield Step("locks", rf"jobs/backup +values +{session['id']}")
+        ask(self.nodes[0].address, "PUT", f"/v1/kv/jobs/backup?acquire={session['id']}", {"at": "host-7"})
+        yield Step("locks", rf"jobs/backup +values +{session['id']}.*host-7")
         yield Step(f"session end {session['id']}", "has ended")
         yield Step("locks resume", "locks are granted again")
         yield Step("lock job -- echo got --help", "^got --help\n$")
@@ -98,7 +98,7 @@ class EveryCommand(Story):
 
     def sink_steps(self) -> Iterator[Step]:
         eventually(lambda: self.nodes[0].json("/v1/sinks/picky")["dead_letters_total"] == 2)
-        yield Step("sink list", r"DEAD-LETTERED.*\npicky +script +running")
+        yield Step("sink list", r"DEAD LETTERS.*\npicky +script +failing +\d+ +\d+ +2 \(")
         yield Step("sink show picky", r"DEAD LETTER.*\n\d+ +node_join +(just now|.* ago) +1")
         (self.folder / "picky").write_text("#!/bin/sh\n")
         yield Step("sink send picky 1", "has received event 1 again")
@@ -230,7 +230,7 @@ class SinkTables(Story):
     def test_a_terminal_gets_the_words_of_the_web_ui_and_a_pipe_the_released_ones(self) -> None:
         sink = {"plugin": "p", "lag": 9, "delivered_total": 0, "dead_letters_total": 0}
         body = {"sinks": [{**sink, "name": "a", "state": "standby"},
-                          {**sink, "name": "b", "state": "running", "attempts": 2, "last_error": "no\n\tserver"}],
+                          {**sink, "name": "b", "state": "running", "retrying": True, "last_error": "no\n\tserver"}],
                 "taken": [{"key": "sink.a.plugin", "before": None, "after": "p"},
                           {"key": "sink.a.url", "secret": True}, {"key": "sink.b.url", "secret": True}],
                 "restart": [], "cluster": []}

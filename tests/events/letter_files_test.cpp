@@ -61,6 +61,33 @@ TEST_F(LetterFilesTest, TheFirstLetterMakesTheNamesOfFileAndFolderDurable) {
   EXPECT_THAT(synced(), IsEmpty());
 }
 
+TEST_F(LetterFilesTest, CountsAndOrdersTheLettersOfBothFilesThatAnEarlierRunHasLeft) {
+  const auto line = [](int seq, std::size_t reasonBytes = 2) {
+    return R"({"given_up_at":"t","attempts":1,"reason":")" + std::string(reasonBytes, 'x') +
+           R"(","event":{"seq":)" + std::to_string(seq) + "}}\n";
+  };
+  std::filesystem::create_directories(letters_);
+  std::ofstream(letters_ / "audit.1.jsonl") << line(7) << line(3) << line(5, LetterFiles::kMaxPageBytes);
+  std::ofstream(letters_ / "audit.jsonl") << line(4, LetterFiles::kMaxPageBytes - 200) << line(3) << line(8);
+  LetterFiles files(loop_, workers_, log_, letters_);
+  EXPECT_EQ(files.count("audit"), std::nullopt);
+  std::vector<std::vector<std::uint64_t>> pages;
+  for (EventSeq from(1); from; scheduler_.runFor(std::chrono::seconds(0)))
+    files.listFrom("audit", from, 10, [&](Result<LetterFiles::OrderedPage> page) {
+      pages.emplace_back();
+      for (const auto& [seq, json] : page.value().letters) {
+        pages.back().push_back(seq.value);
+        EXPECT_LE(json.size(), LetterFiles::kMaxPageBytes);
+      }
+      from = page.value().next;
+    });
+  EXPECT_EQ(pages, (std::vector<std::vector<std::uint64_t>>{{3, 4, 5}, {7, 8}}));
+  EXPECT_EQ(files.count("audit"), 6U);
+  std::filesystem::remove(letters_ / "audit.1.jsonl");
+  scheduler_.runFor(std::chrono::seconds(0));
+  EXPECT_EQ(files.count("audit"), 3U);
+}
+
 // It was killed after the letter and before the folder was synced: nobody knows, so the next run does it.
 TEST_F(LetterFilesTest, AFileThatAKilledRunHasBegunIsMadeDurableByTheNext) {
   std::filesystem::create_directories(letters_);

@@ -41,6 +41,17 @@ TEST_F(LetterSending, GoesAloneBetweenTwoEventsAndLeavesTheCursor) {
   EXPECT_THAT(port_->seen, testing::ElementsAre(1, 2, 1, 3));
 }
 
+TEST_F(LetterSending, ForgetsTheErrorOfTheLettersButNotThatOfARetriedEvent) {
+  EXPECT_TRUE(sink_->status().gaveUpLatest);
+  sink_->settleLetters();
+  EXPECT_FALSE(sink_->status().gaveUpLatest);
+  EXPECT_EQ(sink_->status().recentDeadLetters, 0U);
+  EXPECT_EQ(sink_->status().lastError, "");
+  port_->answer({Status::Io, "no connection", {}});
+  sink_->settleLetters();
+  EXPECT_EQ(sink_->status().lastError, "no connection");
+}
+
 TEST_F(LetterSending, IsRefusedWhenTheSinkStopsWhileItWaits) {
   send(sent_);
   sink_->stop(loop_.now(), [] {});

@@ -84,7 +84,10 @@ std::vector<std::string> everyNewPeerMessage() {
           full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {{"audit", {}, false, 0, {}, true}}}),
           full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {program}}),
           full(Probe{305, time, unfiltered}),
-          full(ForwardedReport{1700000000007, 318, "service:a", 2, text, 319})};
+          full(ForwardedReport{1700000000007, 318, "service:a", 2, text, 319}),
+          full(LetterRequest{1700000000007, 320, "audit", EventSeq(70007), 321, true, "token ops"}),
+          full(LetterAnswer{
+              1700000000007, 320, 3, text, 322, 323, {{EventSeq(70007), text}}, EventSeq(70008), true})};
 }
 
 std::vector<std::string> everyDuty() {

@@ -27,6 +27,13 @@ class TwoSinks : public facade::SinkApi {
                        facade::Callback<facade::DeadLetterPage> done) override {
     done(facade::DeadLetterPage{});
   }
+  void listMergedLetters(facade::LetterRange, std::uint64_t,
+                         facade::Callback<facade::MergedLetters> done) override {
+    done(facade::MergedLetters{});
+  }
+  void resendLetters(facade::ResendRequest, facade::Callback<facade::ResendReport> done) override {
+    done(facade::ResendReport{});
+  }
   void listMissingSinks(facade::Callback<std::vector<MissingSink>> done) override {
     done(std::vector<MissingSink>{{"pager"}});
   }

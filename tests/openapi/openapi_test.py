@@ -237,6 +237,8 @@ class RealNodes(unittest.TestCase):
         self.ask("POST /v1/sinks/{name}/skip", 409)
         self.ask("POST /v1/sinks/{name}/retire", 404)
         self.ask("POST /v1/sinks/{name}/dead-letters/{seq}/send", 404)
+        self.ask("POST /v1/dead-letters/{name}/send")
+        self.ask("POST /v1/dead-letters/{name}/send", 404, query={"seq": 7})
         self.ask("POST /v1/node/reload")
         report = {"handled": 1, "pending_calls": 2, "failed_partitions": ["partition-3"], "failed_count": 20}
         self.ask("PUT /v1/programs/{name}", query={"run": "1"}, body=report)

@@ -58,17 +58,17 @@ stories('Actions', {
     appendFileSync(join(nodes.folder, 'node1/dead-letters/billing.jsonl'), 'damaged\n');
     const page = await (await window()).open(`${nodes.url()}/ui/#/sinks`);
     await sees(page.getByRole('table', { name: 'Plugins' }), 'raft');
-    await link(page, '3 dead letters').click(); // what is stored, not what this run has given up
+    await link(row(page, 'billing'), '3').click(); // what is stored, not what this run has given up
     await sees(page, 'this line cannot be read');
 
     await confirm(await question(page, 'Pause billing', 'on node-1 only'), 'Pause');
     const refused = async (why) => {
-      const dialog = await question(page, `Send again event ${seq}`, 'gets this one event');
+      const dialog = await question(page, `Send again event ${seq} of node-1`, 'gets this one event');
       await button(dialog, 'Send').click();
       await sees(dialog, why);
       return dialog;
     };
-    await button(await refused('The sink is paused'), 'Cancel').click();
+    await button(await refused('the sink is paused'), 'Cancel').click();
     await confirm(await question(page, 'Resume billing', 'events that have waited'), 'Resume');
     const dialog = await refused('has not taken the event');
     writeFileSync(join(nodes.folder, 'mended'), '');
@@ -78,7 +78,7 @@ stories('Actions', {
     assert.equal(readFileSync(join(nodes.folder, 'taken'), 'utf8'), 'good\nbad/1\n');
 
     const [other] = (await nodes.get('/v1/sinks/billing/dead-letters')).letters.filter((letter) => letter.event).map(({ event }) => event.seq);
-    const late = await question(page, `Send again event ${other}`, 'gets this one event');
+    const late = await question(page, `Send again event ${other} of node-1`, 'gets this one event');
     await nodes.post(`/v1/sinks/billing/dead-letters/${other}/send`);
     await confirm(late, 'Send');
     await sees(page, 'An earlier attempt may have delivered it');

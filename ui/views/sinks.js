@@ -1,18 +1,15 @@
-// Plugins and hook sinks. Sinks belong to a node, so those of other nodes lead to the page of their node.
+// Plugins and hook sinks. Sinks belong to a node, so the names of the others lead to the web UI of their node.
 import { may } from '../lib/access.js';
-import { call, failureOf, path, post } from '../lib/api.js';
+import { path, post } from '../lib/api.js';
 import { check, members, pageAt, status } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { href } from '../lib/route.js';
 import { read } from '../lib/store.js';
 import { count, number } from '../lib/words.js';
-import { ago, badge, button, card, code, empty, facts, faint, heading, link, nodeLink, note, padded, shown, urgency } from '../parts/basics.js';
+import { badge, button, card, code, empty, facts, faint, heading, link, nodeLink, note, padded, shown, urgency } from '../parts/basics.js';
+import { deadLetters } from '../parts/dead_letters.js';
 import { ask } from '../parts/dialog.js';
-import { eventSentence } from '../parts/event_list.js';
-import { pageIn, pager, table } from '../parts/table.js';
-
-const LETTERS = 20;
-const SENDING_MS = 35000; // the node waits 30 s for the sink
+import { table } from '../parts/table.js';
 
 const CONTROLS = {
   pause: ['Pause', 'No new delivery starts, even after a restart. Events wait in the backlog on disk, up to its size limit.', 'is paused'],
@@ -40,25 +37,20 @@ function controls({ name, state, scope, crashed_at: crashed }, style) {
   ];
 }
 
-/** The API reports `running` also while deliveries fail. It clears the last error after a success. @param {CheckedSink & { attempts?: number }} sink */
-const stateOf = ({ state, last_error: error, attempts, lag }) => (state === 'running' && error && (attempts ?? lag) > 0 ? 'retrying' : state);
+/** @param {CheckedSink} sink */
+const stateBadge = ({ state, retrying, failing }) => (retrying ? badge('retrying') : failing ? badge('failing', 'bad') : badge(state));
 
 /** @param {CheckedSink} sink */
 const keptNote = ({ kept }) => (kept ? h('p', {}, `Its server keeps ${count(kept, 'partition')} that nobody has copied from it.`) : null);
 
 /** @param {CheckedSink} sink */
-const stateCell = (sink) => [badge(stateOf(sink)), sink.last_error && h('p.trouble', {}, sink.last_error), keptNote(sink)];
+const stateCell = (sink) => [stateBadge(sink), sink.last_error && h('p.trouble', {}, sink.last_error), keptNote(sink)];
 
 /** @param {{ state: string, lag: number }} sink */
 const lagCell = (sink) => (sink.state === 'standby' ? faint('–') : number(sink.lag));
 
-/** What is stored: dead_letters_total begins anew with each start. @param {Sink} sink */
-function lettersCell({ name, copies }) {
-  if (copies) return faint('–'); // A copy hook gives no call up.
-  /** @type {number | undefined} */
-  const total = may('events') ? read(path`v1/sinks/${name}/dead-letters?limit=1`, { every: 10000 }).data?.total : undefined;
-  return total === 0 ? 0 : link(['sinks', name], total ? count(total, 'dead letter') : 'dead letters');
-}
+/** @param {CheckedSink} sink */
+const lettersCell = ({ name, dead_letters_stored: stored }) => (stored ? link(['sinks', name], number(stored)) : stored ?? faint('–'));
 
 /** @param {{ sinks: Sink[] }} found */
 const ownSinks = ({ sinks: rows }) => table({
@@ -70,7 +62,7 @@ const ownSinks = ({ sinks: rows }) => table({
     { title: 'State', cell: stateCell, style: 'grow' },
     { title: 'Lag', cell: lagCell, style: 'number' },
     { title: 'Delivered', cell: (sink) => number(sink.delivered_total), style: 'number wide' },
-    { title: 'Dead-lettered', cell: lettersCell, style: 'number wide' },
+    { title: 'Dead letters', cell: lettersCell, style: 'number' },
     { title: 'Actions', cell: (sink) => controls(sink, 'small'), style: 'buttons' },
   ],
 });
@@ -94,8 +86,9 @@ function otherSinks({ nodes }) {
     columns: [
       { title: 'Sink', cell: atItsNode, sort: (sink) => sink.name },
       { title: 'Node', cell: (sink) => nodeLink(sink.node), sort: (sink) => sink.node },
-      { title: 'State', cell: stateCell, sort: (sink) => urgency(stateOf(sink)) - (sink.last_error ? 0.5 : 0), style: 'grow' },
-      { title: 'Lag', cell: lagCell, sort: (sink) => sink.lag, style: 'number' },
+      { title: 'State', cell: stateCell, sort: (sink) => urgency(sink.failing ? 'failed' : sink.retrying ? 'retrying' : sink.state) - (sink.last_error ? 0.5 : 0), style: 'grow' },
+      { title: 'Lag', cell: lagCell, sort: (sink) => sink.lag, style: 'number wide' },
+      { title: 'Dead letters', cell: lettersCell, sort: (sink) => sink.dead_letters_stored ?? 0, style: 'number' },
     ],
   });
   return [known, unknown.length > 0 && padded(faint(`The sinks of ${unknown.join(', ')} are not known.`))];
@@ -124,57 +117,21 @@ const list = () => [
   card(`Plugins of ${here()}`, shown(read('v1/plugins'), pluginTable)),
 ];
 
-/** @param {string} sink @param {number} seq @param {string} key */
-async function send(sink, seq, key) {
-  try {
-    await call(path`v1/sinks/${sink}/dead-letters/${seq}/send`, { method: 'POST', key, timeout: SENDING_MS });
-    return `Event ${seq} is delivered.`;
-  } catch (error) {
-    const { status: answer, message } = failureOf(error);
-    if (answer !== 404 || !message.includes('has no dead letter')) throw error;
-    return `Event ${seq} is no longer a dead letter. An earlier attempt may have delivered it.`;
-  }
-}
-
-/** @param {string} sink @param {ClusterEvent} event */
-const sendButton = (sink, { seq }) => may('admin', 'write') && button('Send again', () => ask({
-  title: `Send event ${seq} again?`, verb: 'Send',
-  body: () => h('p', {}, `Sink ${sink} gets this one event now, after newer ones that it has had. If it takes the event, the dead letter is removed.`),
-  run: (key) => send(sink, seq, key),
-}), { style: 'small', about: `event ${seq}` });
-
-/** @param {Sink} sink */
-function deadLetters({ name }) {
-  if (!may('events')) return empty('Your token may not read them', 'They are events, and need the permission events=read.');
-  const page = pageIn('page');
-  const found = read(path`v1/sinks/${name}/dead-letters?offset=${(page - 1) * LETTERS}&limit=${LETTERS}`, { every: 5000 });
-  return shown(found, (/** @type {{ total: number, letters: Letter[] }} */ { total, letters }) => [
-    total === 0 && empty('No dead letters', 'Events that the sink rejects permanently, or fails on too often, are kept here.'),
-    h('ol.list.letters', {}, letters.map(({ event, reason, attempts, given_up_at: at }, i) => h('li', { key: at ? `${at} ${event?.seq}` : i },
-      h('div.grow', {},
-        event && eventSentence(event),
-        h('p.trouble', {}, reason),
-        event && h('details', {}, h('summary', {}, `Event ${event.seq}, dead-lettered after ${count(attempts ?? 0, 'attempt')}`), h('pre', {}, JSON.stringify(event, null, 2)))),
-      at && faint(ago(at)), event && sendButton(name, event)))),
-    pager('page', page, LETTERS, total),
-  ]);
-}
-
 /** @param {string} name */
 function one(name) {
   /** @type {Resource<Sink>} */
   const found = read(path`v1/sinks/${name}`);
   return [
-    heading(name, { above: [link(['sinks'], 'Sinks')], beside: found.data && badge(stateOf(found.data)) }, found.data && controls(found.data)),
-    shown(found, (sink) => [
-      sink.last_error && note('warn', h('strong', {}, 'Last error: '), sink.last_error),
+    heading(name, { above: [link(['sinks'], 'Sinks')], beside: found.data && stateBadge(found.data) }, found.data && controls(found.data)),
+    found.error?.status !== 404 && shown(found, (sink) => [
+      sink.last_error && note('warn', h('div.tall', { tabindex: 0 }, h('strong', {}, 'Last error: '), sink.last_error)),
       h('div.card', {}, padded(facts({
         Plugin: sink.plugin, Runs: sink.scope === 'leader' ? 'on the leader' : `on ${here()}`, Isolation: sink.isolation, Lag: lagCell(sink),
-        Delivered: number(sink.delivered_total), Retries: number(sink.retries_total), 'Dead-lettered': number(sink.dead_letters_total), 'Last exit': sink.last_exit,
-        'Kept partitions': sink.kept ? number(sink.kept) : null,
+        'Since its start': `${number(sink.delivered_total)} delivered, ${number(sink.retries_total)} retried, ${number(sink.dead_letters_total)} given up`,
+        'Last exit': sink.last_exit, 'Kept partitions': sink.kept ? number(sink.kept) : null,
       }))),
-      !sink.copies && card('Dead letters', deadLetters(sink)),
     ]),
+    !found.data?.copies && deadLetters(name),
   ];
 }
 

@@ -1,5 +1,6 @@
 // The hook sinks of this node: GET /v1/sinks, GET /v1/sinks/{name}, POST .../pause, .../resume,
 // .../replay?since=SEQ, .../reload, .../skip, .../retire; GET .../dead-letters, POST .../dead-letters/{seq}/send.
+// The dead letters of all nodes: GET /v1/dead-letters/{name}, POST /v1/dead-letters/{name}/send.
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/stream_authorization.hpp"
@@ -9,6 +10,11 @@
 
 namespace clusterkit::http {
 namespace {
+
+using facade::LetterHolder, facade::LetterRange, facade::MergedLetters, facade::ResendReport,
+    facade::ResendRequest;
+
+constexpr std::uint64_t kUsualLetters = 20, kMaxLetters = 100;
 
 void writeFailures(JsonText& json, const FailedPartitions& failed) {
   if (failed.count == 0) return;
@@ -39,6 +45,9 @@ void writeSink(JsonText& json, const SinkView& sink) {
   json.field("isolation", sink.isolated ? "process" : "inline").field("restarts_total", sink.restartsTotal);
   if (sink.recentRestarts != 0) json.field("recent_restarts", sink.recentRestarts);
   if (sink.recentDeadLetters != 0) json.field("recent_dead_letters", sink.recentDeadLetters);
+  if (sink.storedLetters) json.field("dead_letters_stored", *sink.storedLetters);
+  if (sink.retrying) json.flag("retrying", true);
+  if (sink.failing) json.flag("failing", true);
   if (!sink.retriedType.empty()) json.field("retried_type", sink.retriedType);
   if (sink.movesData) json.flag("moves_data", true);
   if (sink.copies) json.flag("copies", true);
@@ -102,6 +111,56 @@ Response deadLettersResponse(const DeadLetterPage& page) {
   return jsonResponse(json.endArray().endObject().take());
 }
 
+// Writes the field "nodes", and the sum of their letters as the field `sum`.
+void writeHolders(JsonText& json, const char* sum, const std::vector<LetterHolder>& holders) {
+  std::uint64_t total = 0;
+  json.key("nodes").beginArray();
+  for (const LetterHolder& holder : holders) {
+    total += holder.total;
+    json.beginObject().field("id", holder.node);
+    if (holder.silence.empty())
+      json.field("total", holder.total);
+    else
+      json.field("silence", holder.silence);
+    if (holder.overwritten != 0) json.field("overwritten", holder.overwritten);
+    json.endObject();
+  }
+  json.endArray().field(sum, total);
+}
+
+Response mergedLettersResponse(const MergedLetters& page) {
+  JsonText json;
+  json.beginObject().field("scope", page.leaderScope ? "leader" : "every");
+  writeHolders(json, "total", page.holders);
+  if (page.next) json.field("next", page.next.value);
+  json.key("letters").beginArray();
+  for (const MergedLetters::Letter& letter : page.letters) {
+    JsonText head;
+    head.beginObject().field("node", letter.node);
+    if (letter.seq) head.field("seq", letter.seq.value);
+    json.raw(head.take() + "," + std::string(std::string_view(letter.json).substr(!letter.json.empty())));
+  }
+  return jsonResponse(json.endArray().endObject().take());
+}
+
+Response resendResponse(const ResendReport& report) {
+  JsonText json;
+  writeHolders(json.beginObject().field("sent", report.sent), "left", report.holders);
+  if (report.last) json.field("last", report.last.value);
+  if (report.next) json.field("next", report.next.value);
+  if (const auto& failed = report.failed) {
+    json.key("failed").beginObject().field("seq", failed->seq.value).field("node", failed->node);
+    json.field("message", failed->why.message);
+    json.field("outcome", failed->why.kind == FailureKind::Unknown ? "unknown" : "not_applied").endObject();
+  }
+  return jsonResponse(json.endObject().take());
+}
+
+LetterRange parseRange(const Call& call, const Query& query) {
+  if (query.text("node") == "") refuseRequest("node is empty; leave it out to ask all nodes");
+  return {call.path[0], query.text("node").value_or(""), EventSeq(query.number("from").value_or(0))};
+}
+
 class SinksHandler {
  public:
   explicit SinksHandler(const Backends& backends)
@@ -115,6 +174,9 @@ class SinksHandler {
   void retire(Call& call) const;
   void listLetters(Call& call) const;
   void sendLetter(Call& call) const;
+  void listMergedLetters(Call& call) const;
+  void resendLetters(Call& call) const;
+  void requireEventsRight(const Call& call) const;
   void control(Call& call, SinkControl control) const;
 
   const Cluster& cluster_;
@@ -149,6 +211,10 @@ void SinksHandler::addTo(Router& router) {
               [this](Call& call) { listLetters(call); }});
   router.add({Method::post, "/v1/sinks/{name}/dead-letters/{seq}/send",
               RequiredAccess::write(AccessArea::Admin), 0, [this](Call& call) { sendLetter(call); }});
+  router.add({Method::get, "/v1/dead-letters/{name}", RequiredAccess::read(AccessArea::Admin), 0,
+              [this](Call& call) { listMergedLetters(call); }});
+  router.add({Method::post, "/v1/dead-letters/{name}/send", RequiredAccess::write(AccessArea::Admin), 0,
+              [this](Call& call) { resendLetters(call); }});
 }
 
 void SinksHandler::list(Call& call) const {
@@ -203,16 +269,19 @@ void SinksHandler::retire(Call& call) const {
       }));
 }
 
-void SinksHandler::listLetters(Call& call) const {
-  constexpr std::uint64_t kUsualLetters = 20, kMostLetters = 100;
-  const Query query(call.request.query, {"offset", "limit"});
-  const std::uint64_t offset = query.number("offset").value_or(0);
-  const std::uint64_t limit = query.number("limit", kUsualLetters, 1, kMostLetters);
+void SinksHandler::requireEventsRight(const Call& call) const {
   const auto state = cluster_.reader.state();
   const AccessToken* token = tokenOf(call.by, *state);
   if (token != nullptr && !permits(token->rules, {AccessArea::Events, AccessRight::Read}))
     throw RequestError(ErrorCode::forbidden, "dead letters are events: " + std::string(call.by) +
                                                  " lacks the permission events=read");
+}
+
+void SinksHandler::listLetters(Call& call) const {
+  const Query query(call.request.query, {"offset", "limit"});
+  const std::uint64_t offset = query.number("offset").value_or(0);
+  const std::uint64_t limit = query.number("limit", kUsualLetters, 1, kMaxLetters);
+  requireEventsRight(call);
   std::string name = call.path[0];
   sinks_.listDeadLetters(std::move(name), offset, limit,
                          answerTo<DeadLetterPage>(call.responder, deadLettersResponse));
@@ -223,6 +292,22 @@ void SinksHandler::sendLetter(Call& call) const {
   const auto seq = parseDecimal(call.path[1]);
   if (!seq) refuseRequest("a dead letter is named by the number of its event");
   control(call, SendLetter{EventSeq(*seq)});
+}
+
+void SinksHandler::listMergedLetters(Call& call) const {
+  const Query query(call.request.query, {"node", "from", "limit"});
+  const LetterRange range = parseRange(call, query);
+  const std::uint64_t limit = query.number("limit", kUsualLetters, 1, kMaxLetters);
+  requireEventsRight(call);
+  sinks_.listMergedLetters(range, limit, answerTo<MergedLetters>(call.responder, mergedLettersResponse));
+}
+
+void SinksHandler::resendLetters(Call& call) const {
+  const Query query(call.request.query, {"node", "from", "seq", "force"});
+  ResendRequest request{parseRange(call, query), query.has("seq"), query.flag("force"), std::string(call.by)};
+  if (request.single && query.has("from")) refuseRequest("give either seq or from");
+  if (request.single) request.range.from = EventSeq(*query.number("seq"));
+  sinks_.resendLetters(std::move(request), answerTo<ResendReport>(call.responder, resendResponse));
 }
 
 void SinksHandler::control(Call& call, SinkControl control) const {

@@ -126,12 +126,36 @@ struct ForwardedReportAnswer {
   std::string text;
 };
 
+// These messages list and send the dead letters of another node (node/letters/letter_relay.hpp).
+struct LetterRequest {
+  std::uint64_t boot = 0;    // This is the sender's boot.
+  std::uint64_t number = 0;  // It counts the requests within the boot.
+  std::string sink;
+  EventSeq seq;             // The list begins at this event, or this event is sent.
+  std::uint64_t limit = 0;  // At most this many letters are listed.
+  bool send = false;
+  std::string by = {};  // It names the requester for the log.
+};
+struct ListedLetter {
+  EventSeq seq;
+  std::string json;
+};
+struct LetterAnswer {
+  std::uint64_t boot = 0, number = 0;  // Both are copied from the request.
+  std::uint32_t status = 0;            // This is a ck_status.
+  std::string text = {};
+  std::uint64_t total = 0, overwritten = 0;
+  std::vector<ListedLetter> letters = {};  // They are in the order of their events.
+  EventSeq next = {};                      // This is the first event that was left out, or 0.
+  bool leaderScope = false;
+};
+
 // New kinds go at the end. Older versions drop them.
 using PeerMessage =
     std::variant<ForwardCommand, CommandRefused, LeaderRequest, LeaderAnswer, Probe, ProbeAnswer,
                  IndirectProbe, IndirectAnswer, OutcomeQuestion, OutcomeAnswer, LinkCheckRequest, LinkEcho,
                  LeadershipOffer, LogStatus, LogSnapshotRequest, LogSnapshotPiece, TransportOffer,
-                 TransportPeers, ForwardedReport, ForwardedReportAnswer>;
+                 TransportPeers, ForwardedReport, ForwardedReportAnswer, LetterRequest, LetterAnswer>;
 struct PeerHead {
   ClusterId cluster;  // Messages from another cluster are dropped.
 };
@@ -203,6 +227,16 @@ auto tableOf(Type<ForwardedReport>)
 auto tableOf(Type<ForwardedReportAnswer>)
     -> Table<Varint<1, &ForwardedReportAnswer::boot>, Varint<2, &ForwardedReportAnswer::number>,
              Varint<3, &ForwardedReportAnswer::status>, Data<4, &ForwardedReportAnswer::text>>;
+auto tableOf(Type<LetterRequest>)
+    -> Table<Varint<1, &LetterRequest::boot>, Varint<2, &LetterRequest::number>,
+             Data<3, &LetterRequest::sink>, Varint<4, &LetterRequest::seq>, Varint<5, &LetterRequest::limit>,
+             Varint<6, &LetterRequest::send>, Data<7, &LetterRequest::by>>;
+auto tableOf(Type<ListedLetter>) -> Table<Varint<1, &ListedLetter::seq>, Data<2, &ListedLetter::json>>;
+auto tableOf(Type<LetterAnswer>)
+    -> Table<Varint<1, &LetterAnswer::boot>, Varint<2, &LetterAnswer::number>,
+             Varint<3, &LetterAnswer::status>, Data<4, &LetterAnswer::text>, Varint<5, &LetterAnswer::total>,
+             Varint<6, &LetterAnswer::overwritten>, Message<7, &LetterAnswer::letters>,
+             Varint<8, &LetterAnswer::next>, Varint<9, &LetterAnswer::leaderScope>>;
 auto tableOf(Type<PeerHead>) -> Table<Fixed64<1, &PeerHead::cluster>>;
 
 }  // namespace fields

@@ -1,7 +1,9 @@
 #include "node/reload/sink_control.hpp"
 
+#include <functional>
 #include <utility>
 
+#include "base/api_states.hpp"
 #include "cluster/codec/event_codec.hpp"
 #include "cluster/codec/event_json.hpp"
 
@@ -61,10 +63,33 @@ Failure noSuchSink(const std::string& name) {
 
 }  // namespace
 
+JournalControl::JournalControl(EventLoop& loop, Coordinator& coordinator, EventJournal& journal,
+                               SinkRoster& roster, LetterFiles& letters, SinkReload& reload, NodeId self,
+                               std::uint64_t boot)
+    : loop_(loop),
+      coordinator_(coordinator),
+      journal_(journal),
+      roster_(roster),
+      letters_(letters),
+      reload_(reload),
+      relay_(loop, coordinator, std::move(self), boot, std::bind_front(&JournalControl::serveLetters, this)) {
+}
+
+facade::SinkView JournalControl::describe(const SinkStatus& status) {
+  facade::SinkView view = viewOf(status);
+  if (!status.copies) view.storedLetters = letters_.count(status.name);
+  const bool runs = status.state == toString(SinkState::Running);
+  const bool standsBy = status.state == toString(SinkState::Standby);
+  const bool repeats = status.copies ? status.attempts != 0 : !status.retriedType.empty();
+  view.retrying = runs && repeats && !status.lastError.empty();
+  view.failing = (runs && status.gaveUpLatest) || ((runs || standsBy) && status.recentDeadLetters != 0);
+  return view;
+}
+
 void JournalControl::listSinks(facade::Callback<std::vector<facade::SinkView>> done) {
   loop_.post(lifetime_.guard([this, done = std::move(done)] {
     std::vector<facade::SinkView> views;
-    for (const SinkStatus& status : journal_.statuses()) views.push_back(viewOf(status));
+    for (const SinkStatus& status : journal_.statuses()) views.push_back(describe(status));
     done(std::move(views));
   }));
 }
@@ -73,9 +98,9 @@ void JournalControl::controlSink(std::string name, facade::SinkControl control, 
                                  facade::Callback<facade::SinkView> done) {
   loop_.post(
       lifetime_.guard([this, name = std::move(name), control, by = std::move(by), done = std::move(done)] {
-        auto answered = [done](Result<SinkStatus> result) {
+        auto answered = [this, alive = lifetime_.watch(), done](Result<SinkStatus> result) {
           if (result)
-            done(viewOf(result.value()));
+            done(alive.expired() ? viewOf(result.value()) : describe(result.value()));
           else
             done(failureOf(result.failure()));
         };
@@ -105,6 +130,44 @@ void JournalControl::listDeadLetters(std::string name, std::uint64_t offset, std
   }));
 }
 
+void JournalControl::listMergedLetters(facade::LetterRange range, std::uint64_t limit,
+                                       facade::Callback<facade::MergedLetters> done) {
+  loop_.post(lifetime_.guard([this, range = std::move(range), limit, done = std::move(done)] {
+    clusterLetters_.list(range, limit, done);
+  }));
+}
+
+void JournalControl::resendLetters(facade::ResendRequest request,
+                                   facade::Callback<facade::ResendReport> done) {
+  loop_.post(lifetime_.guard([this, request = std::move(request), done = std::move(done)] {
+    clusterLetters_.resend(request, done);
+  }));
+}
+
+void JournalControl::serveLetters(const LetterRequest& request, const LetterHolders::Answered& answered) {
+  const auto status = journal_.status(request.sink);
+  if (!status) return answered(noSuchSink(request.sink));
+  if (request.send)
+    return sendLetter(request.sink, request.seq, request.by,
+                      lifetime_.guard([this, answered](const Result<SinkStatus>& sent) {
+                        if (!sent) return answered(sent.failure());
+                        answered(LetterAnswer{.total = letters_.count(sent.value().name).value_or(0)});
+                      }));
+  const bool leaderScope = status->scope == toString(SinkScope::Leader);
+  letters_.listFrom(request.sink, request.seq, request.limit,
+                    [answered, leaderScope](Result<LetterFiles::OrderedPage> read) {
+                      if (!read) return answered(read.failure());
+                      LetterFiles::OrderedPage& page = read.value();
+                      LetterAnswer response{.total = page.total,
+                                            .overwritten = page.overwritten,
+                                            .next = page.next,
+                                            .leaderScope = leaderScope};
+                      for (auto& [seq, json] : page.letters)
+                        response.letters.push_back({seq, std::move(json)});
+                      answered(std::move(response));
+                    });
+}
+
 void JournalControl::listMissingSinks(facade::Callback<std::vector<MissingSink>> done) {
   loop_.post(lifetime_.guard([this, done = std::move(done)] { done(roster_.missing().statuses()); }));
 }
@@ -129,6 +192,9 @@ void JournalControl::sendLetter(const std::string& name, EventSeq seq, const std
   letters_.find(
       name, seq, lifetime_.guard([this, name, seq, by, answered](Result<LetterFiles::Stored> found) {
         if (!found) return answered(found.failure());
+        // The letter that was just read may be the one that another request has delivered.
+        if (erasing_.contains(name))
+          return answered(Failure{Status::Conflict, "another dead letter is being sent"});
         LetterFiles::Stored& letter = found.value();
         if (const auto kept = letter.event ? nullptr : findEvent(coordinator_.current(), seq))
           if (letter.json.find(eventIdText(kept->id)) != std::string::npos) letter.event = kept;
@@ -151,11 +217,15 @@ void JournalControl::sendLetter(const std::string& name, EventSeq seq, const std
 }
 
 void JournalControl::eraseLetter(const SinkStatus& sink, EventSeq seq, const Answered& answered) {
-  letters_.erase(sink.name, seq, [sink, answered](const Result<Done>& erased) {
-    if (erased) return answered(sink);
-    answered(
-        Failure{Status::Unknown, "the event was delivered, but its letter stays: " + erased.failure().text});
-  });
+  erasing_.insert(sink.name);
+  letters_.erase(sink.name, seq, lifetime_.guard([this, sink, answered](const Result<std::uint64_t>& left) {
+    erasing_.erase(sink.name);
+    if (!left)
+      return answered(
+          Failure{Status::Unknown, "the event was delivered, but its letter stays: " + left.failure().text});
+    if (left.value() == 0) journal_.settleLetters(sink.name);
+    answered(journal_.status(sink.name).value_or(sink));
+  }));
 }
 
 }  // namespace clusterkit

@@ -25,6 +25,13 @@ class FakeBackends {
                          Callback<DeadLetterPage> done) override {
       done(Failure{FailureKind::NotFound, std::move(name)});
     }
+    void listMergedLetters(facade::LetterRange range, std::uint64_t,
+                           Callback<facade::MergedLetters> done) override {
+      done(Failure{FailureKind::NotFound, std::move(range.sink)});
+    }
+    void resendLetters(facade::ResendRequest request, Callback<facade::ResendReport> done) override {
+      done(Failure{FailureKind::NotFound, std::move(request.range.sink)});
+    }
     void listMissingSinks(Callback<std::vector<MissingSink>> done) override {
       done(std::vector<MissingSink>{});
     }

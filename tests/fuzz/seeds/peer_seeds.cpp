@@ -40,7 +40,9 @@ std::vector<PeerMessage> everyPeerMessage() {
           TransportOffer{"tls", {MemberId(2), 1, "host:1", "key"}, 1, true},
           TransportPeers{"tls", 1, {{MemberId(2), 1, "host:1", "key"}}},
           ForwardedReport{1, 1, "service:a", 1, "fine"},
-          ForwardedReportAnswer{1, 1, 0, {}}};
+          ForwardedReportAnswer{1, 1, 0, {}},
+          LetterRequest{1, 1, "audit", EventSeq(1), 20},
+          LetterAnswer{1, 1, 0, {}, 1, 0, {{EventSeq(1), "{}"}}}};
 }
 
 }  // namespace
