@@ -91,10 +91,14 @@ void printCost(const Session& session, const JsonBody& cost) {
                    counted(cost.requiredNumber("partitions_to_move"), "partition") + ". Then:");
   session.out.line("  " + counted(cost.requiredNumber("live_nodes"), "node") + " left, with " +
                    counted(cost.requiredNumber("copies"), "copy", "copies") + " of each partition");
+  if (const std::uint64_t dropped = cost.number("copies_dropped").value_or(0); dropped > 0)
+    session.out.line("  " + counted(dropped, "copy is", "copies are") + " dropped, not moved");
   if (const auto disks = cost.number("disks_per_write"))
     session.out.line("  a write is acknowledged on " + counted(*disks, "disk"));
   session.out.line(mayFail == 0 ? Span("  no further node may fail", Tone::Warning)
                                 : Span("  " + counted(mayFail, "further node") + " may fail"));
+  if (const auto why = cost.text("drain_waits_for"))
+    session.out.line(Span("  the drain does not end by itself: " + *why, Tone::Warning));
 }
 
 void printInstances(const Session& session, const std::vector<LostInstance>& lost) {

@@ -174,7 +174,7 @@ void planRebalance(const Session& session, const Arguments&) {
   Table table({"PARTITION", "OWNERS NOW", "OWNERS THEN", "COPIED TO"});
   for (const JsonBody& move : listIn(*plan, "moves"))
     table.add({cell(move, "partition"), listCell(move, "from"), listCell(move, "to"), copiesToMake(move)});
-  session.out.table(table, "nothing to move: each node has its share");
+  session.out.table(table, "nothing to move now");
   if (table.empty()) return;
   session.out.line();
   session.out.line(counted(plan->requiredNumber("partitions_to_move"), "partition") + " would move, with " +

@@ -39,6 +39,7 @@ Api::Api(const Backends& backends, IpFormat ipFormat, std::shared_ptr<AccessCont
       gate_(cluster_.reader, access),
       topology_(cluster_.reader),
       meters_{access->limits} {
+  if (!inquiries) inquiries = makeInquiries(backends, nullptr, access);
   addHealthRoutes(router_, backends, topology_);
   addProbeRoutes(router_, backends);
   addOpenApiRoutes(router_);
@@ -55,7 +56,7 @@ Api::Api(const Backends& backends, IpFormat ipFormat, std::shared_ptr<AccessCont
   addPartitionsRoutes(router_, backends);
   addRebalanceRoutes(router_, backends);
   addSettingsRoutes(router_, backends);
-  addNodesRoutes(router_, backends);
+  addNodesRoutes(router_, backends, inquiries);
   addStoresRoutes(router_, backends);
   addEventsRoutes(router_, backends);
   addSessionsRoutes(router_, backends);
@@ -71,7 +72,6 @@ Api::Api(const Backends& backends, IpFormat ipFormat, std::shared_ptr<AccessCont
   addServicesRoutes(router_, backends);
   addInstancesRoutes(router_, backends);
   addLifecycleRoutes(router_, backends);
-  if (!inquiries) inquiries = makeInquiries(backends, nullptr, access);
   addCheckRoutes(router_, gate_, inquiries);
   addExplainRoutes(router_, backends, inquiries);
   addSimulateRoutes(router_, backends, inquiries);

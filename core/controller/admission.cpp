@@ -288,10 +288,10 @@ void Admission::transfer(const TransferDuty& duty, DutyAnswer answer) {
   if (std::string why = whyNotTransfer_(to); !why.empty())
     return answerLater(std::move(answer), Failure{Status::Conflict, std::move(why)});
   if (!to) to = successor_();
+  const std::string what = "the transfer" + (duty.node.empty() ? "" : " to node " + duty.node);
   coordinator_.consensus().stepDown(
-      to, [this, alive = lifetime_.watch(), to, a = std::move(answer)](CallOutcome outcome) mutable {
-        if (!outcome.ok())
-          return a(Failure{outcome.status, "the transfer did not succeed: " + reasonOf(outcome)});
+      to, [this, alive = lifetime_.watch(), to, what, a = std::move(answer)](CallOutcome outcome) mutable {
+        if (!outcome.ok()) return a(Failure{outcome.status, what + " did not succeed: " + reasonOf(outcome)});
         DutyResult result;
         result.leader = to ? to : alive.expired() ? MemberId() : coordinator_.membership()->leader;
         a(std::move(result));

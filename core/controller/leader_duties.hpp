@@ -96,6 +96,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void changeAfterRollCall(const VoterChange& wanted);
   void change(const VoterChange& change);
   void removeAfterRollCall(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswer answer);
+  void transferAfterProbe(const TransferDuty& duty, DutyAnswer answer);
   void transferAfterRollCall(const TransferDuty& duty, DutyAnswer answer);
   void confirmOwnStop(DutyResult permission, DutyAnswer answer);
   void checkStop(const StopCheckDuty& duty, DutyAnswer answer);

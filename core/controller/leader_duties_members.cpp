@@ -106,6 +106,21 @@ void LeaderDuties::removeAfterRollCall(const RemoveDuty& duty, MonotonicTime dea
                            });
 }
 
+// Once the consensus has begun a transfer, a silent target may still take over. A refusal before that is
+// definite. The consensus may not have missed a node that has just died or hangs, so the leader asks it.
+void LeaderDuties::transferAfterProbe(const TransferDuty& duty, DutyAnswer respond) {
+  const NodeRecord* node = parts_.coordinator.current().findNode(duty.node);
+  if (node == nullptr || node->spec.member == parts_.coordinator.self())
+    return admission_.transfer(duty, std::move(respond));
+  probes_.reach(node->spec.member, std::min(2 * probeTimeout_, kProposalLimit / 2),
+                [this, duty, a = std::move(respond)](bool reachable) mutable {
+                  if (!controller_.leads()) return a(Failure{Status::NotLeader, "leadership changed"});
+                  if (reachable) return transferAfterRollCall(duty, std::move(a));
+                  a(Failure{Status::Conflict,
+                            "node " + duty.node + " does not respond, so the leader has not changed"});
+                });
+}
+
 // Without a target there is no roll call, because that transfer may be the remedy for writes that hang.
 void LeaderDuties::transferAfterRollCall(const TransferDuty& duty, DutyAnswer respond) {
   const NodeRecord* node = parts_.coordinator.current().findNode(duty.node);

@@ -68,7 +68,7 @@ LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, Du
   else if (const auto* stop = std::get_if<StopCheckDuty>(&duty))
     checkStop(*stop, std::move(respond));
   else if (const auto* transfer = std::get_if<TransferDuty>(&duty))
-    transferAfterRollCall(*transfer, std::move(respond));
+    transferAfterProbe(*transfer, std::move(respond));
   else if (const auto* rebalance = std::get_if<RebalanceDuty>(&duty))
     startRebalance(*rebalance, std::move(respond));
   else if (const auto* finish = std::get_if<FinishUpgradeDuty>(&duty))

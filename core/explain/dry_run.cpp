@@ -41,6 +41,8 @@ DryRun::DryRun(const Situation& situation, std::set<MemberId> dead, std::functio
       plans_(situation.plans),
       now_{kBeginning, situation.now} {
   state_.events = EventWindow(state_.facts->seed);
+  for (const auto& entry : state_.nodes)
+    if (situation.isSilent(*entry.value)) dead_.insert(entry.value->spec.member);
   options_.healthChecks = HealthChecks::Disabled;
   options_.finishUpgradeAfter = 100 * kYear;
   if (state_.rebalancePolicy) state_.rebalancePolicy->maxMoves = kAllMovesAtOnce;
@@ -126,6 +128,7 @@ void DryRun::changeVoters(const VoterChange& change) {
 }
 
 void DryRun::noticeDeaths() {
+  if (dead_.empty()) return;
   const auto countsAsLive = [this](MemberId member) { return state_.isLiveMember(member); };
   options_.healthChecks = HealthChecks::Enabled;
   controller_->configure(options_, now_);
@@ -208,11 +211,16 @@ bool DryRun::finishCopies() {
 
 bool DryRun::runToRest() {
   movesCopies_ = true;
+  const MonotonicTime start = now_.steady;
   if (state_.rebalance) commit(ControlRebalance{{}, ControlRebalance::Action::Resume});
   while (turnsLeft_ > 0) {
     if (turn() || finishCopies()) continue;
     if (wake_ > kHorizon) break;
+    if (pauses_.empty() || pauses_.back().map->epoch() != state_.mapEpoch())
+      pauses_.push_back({state_.partitions});
+    if (const auto failure = controller_->massFailure(now_)) pauses_.back().massFailure = failure->nodes;
     now_.steady = std::max(wake_, now_.steady + std::chrono::milliseconds(1));
+    pauses_.back().end = now_.steady - start;
   }
   return turnsLeft_ > 0;
 }

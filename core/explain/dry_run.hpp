@@ -4,20 +4,34 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "controller/controller.hpp"
 #include "explain/explanation.hpp"
 
 namespace clusterkit::explain {
 
+// A dry run resumes a paused rebalance, whereas the cluster waits for an operator.
+inline bool isPaused(const ClusterState& state) {
+  return state.rebalance && state.rebalance->phase == RebalancePhase::Paused;
+}
+
 // It runs on the caller's thread, and is not thread-safe.
 class DryRun {
  public:
-  // `dead` has the live nodes that stop responding. `goesOn` is polled; once it returns false, all calls
-  // return early.
+  // The map stays as it is for a time, because the controller waits for a timer.
+  struct Pause {
+    std::shared_ptr<const PartitionMap> map;
+    Duration end{};                          // It counts from the start of runToRest().
+    std::vector<MemberId> massFailure = {};  // These nodes keep their copies beyond the grace period.
+  };
+
+  // `dead` has the nodes that stop responding, in addition to those that are silent already. `goesOn` is
+  // polled; once it returns false, all calls return early.
   DryRun(const Situation& situation, std::set<MemberId> dead, std::function<bool()> goesOn);
 
   const ClusterState& state() const { return state_; }
@@ -36,6 +50,10 @@ class DryRun {
   // Runs until the controller has nothing left to do, even after all grace periods. Returns false if it did
   // not get there.
   bool runToRest();
+  // Returns the pauses of runToRest() in their order.
+  const std::vector<Pause>& pauses() const { return pauses_; }
+  // Returns why the voters change no further.
+  const std::string& voterReason() const { return controller_->voterReason(); }
 
  private:
   void elect(MemberId leader);
@@ -46,7 +64,7 @@ class DryRun {
   bool finishCopies();
 
   ClusterState state_;
-  const std::set<MemberId> dead_;
+  std::set<MemberId> dead_;
   const std::function<bool()> goesOn_;
   const PlanSource plans_;
   ControllerOptions options_;
@@ -54,6 +72,7 @@ class DryRun {
   std::optional<Controller> controller_;
   Now now_;
   MonotonicTime wake_{};
+  std::vector<Pause> pauses_;
   bool movesCopies_ = false;
   int turnsLeft_ = 5000;
 };

@@ -83,6 +83,7 @@ class NodeExplainer {
     }
     out_.summary =
         id_ + (node_.status == NodeStatus::Left ? " has left" : " is " + std::string(toString(node_.status)));
+    if (isLive(node_.status) && situation_.silent.contains(member_)) out_.summary = id_ + " does not respond";
     out_.summary += copies_ == 0 ? ", and owns no partition."
                                  : ": it has copies of " + std::to_string(copies_) + " of " +
                                        countOf(map.partitionCount(), "partition") +

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,13 @@ struct Situation {
   PlanSource plans = [](const PlanInput& input) {
     return std::make_shared<const RebalancePlan>(computePlan(input));
   };
+  // These nodes do not respond to this one, whatever their status is. Without a leader, no status changes.
+  std::set<MemberId> silent = {};
+
+  // Returns whether the state has the node as live, although it is known not to respond.
+  bool isSilent(const NodeRecord& node) const {
+    return node.status == NodeStatus::Suspect || (isLive(node.status) && silent.contains(node.spec.member));
+  }
 };
 
 struct Wait {

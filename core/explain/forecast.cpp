@@ -165,6 +165,9 @@ std::optional<Wait> Forecast::troubleOf(const NodeRecord& node) const {
     return Wait{id + " does not respond to the leader. It keeps its partitions until other nodes cannot "
                      "reach it either.",
                 node.lastSeenAt, "Check its process and the network."};
+  if (situation_.isSilent(node))
+    return Wait{id + " does not respond to this node, and only a leader can mark it as down.", std::nullopt,
+                "Check its process and the network."};
   if (node.status == NodeStatus::Joining)
     return Wait{id + " is joining: it is assigned nothing until it has caught up with the log.",
                 node.lastSeenAt, "clusterkit check shows how far behind it is."};

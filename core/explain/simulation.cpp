@@ -2,15 +2,17 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "base/text.hpp"
-#include "base/units.hpp"
 #include "explain/dry_run.hpp"
 #include "explain/sentences.hpp"
 
 namespace clusterkit::explain {
 namespace {
+
+constexpr Duration kMinNotedWait = std::chrono::seconds(1);
 
 const NodeRecord& knownNode(const ClusterState& state, const NodeId& id) {
   const NodeRecord* node = state.findNode(id);
@@ -52,6 +54,19 @@ void checkNames(const ClusterState& state, const WhatIf& changes) {
   }
 }
 
+std::size_t copiesMadeBetween(const PartitionMap& before, const PartitionMap& after) {
+  std::size_t copies = 0;
+  for (PartitionId partition; after.contains(partition); ++partition.value)
+    for (const MemberId owner : after.ownersOf(partition)) copies += before.owns(owner, partition) ? 0 : 1;
+  return copies;
+}
+
+// The wait is rounded down first, so that the rebalance's delay does not turn 30m into 31m.
+std::string inAbout(Duration wait) {
+  using std::chrono::floor, std::chrono::minutes, std::chrono::seconds;
+  return whenFrom({}, WallTime() + (wait > minutes(2) ? floor<minutes>(wait) : floor<seconds>(wait)));
+}
+
 class Simulator {
  public:
   Simulator(const Situation& situation, const WhatIf& changes, const std::function<bool()>& goesOn)
@@ -65,14 +80,16 @@ class Simulator {
     listNodes();
     notePresent();
     if (dryRun_.hasLeader()) {
-      if (!failing_.empty()) dryRun_.noticeDeaths();
+      dryRun_.noticeDeaths();
       for (const WhatIf::NewNode& node : changes_.add) add(node);
       for (const NodeId& id : changes_.remove) remove(*live_.findNode(id));
     }
-    noteRisk();
+    findRisk();
     if (dryRun_.hasLeader() && !dryRun_.runToRest())
       say("The simulation was cut short: more moves would follow.");
     compare();
+    noteRisk();
+    noteWaits();
     if (dryRun_.hasLeader())
       noteEnd();
     else
@@ -93,13 +110,19 @@ class Simulator {
 
   void notePresent() {
     if (!situation_.membership.leader) say("This node knows no leader, so its partition map may be stale.");
-    if (live_.rebalance)
-      say("A rebalance is " + std::string(toString(live_.rebalance->phase)) +
-          ": the moves include the rest of it.");
-    std::vector<NodeId> down;
-    for (const auto& entry : live_.nodes)
+    if (isPaused(live_))
+      say("A rebalance is paused: no copy moves until clusterkit rebalance resume. The moves include the "
+          "rest "
+          "of it.");
+    else if (live_.rebalance)
+      say("A rebalance is running: the moves include the rest of it.");
+    std::vector<NodeId> down, silent;
+    for (const auto& entry : live_.nodes) {
       if (entry.value->status == NodeStatus::Down) down.push_back(entry.key);
+      if (situation_.isSilent(*entry.value)) silent.push_back(entry.key);
+    }
     if (!down.empty()) say("Down now, and assumed to stay down: " + listOf(down) + ".");
+    if (!silent.empty()) say("Not responding now, and assumed to have failed: " + listOf(silent) + ".");
   }
 
   void add(const WhatIf::NewNode& node) {
@@ -142,9 +165,8 @@ class Simulator {
     nodes_[id].change = "removed";
   }
 
-  void noteRisk() {
+  void findRisk() {
     const ClusterState& state = dryRun_.state();
-    std::vector<PartitionId> waiting;
     for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
       const PartitionId partition(p);
       const auto live = std::ranges::count_if(state.partitions->ownersOf(partition), [&](MemberId owner) {
@@ -152,15 +174,18 @@ class Simulator {
       });
       if (live == 0) {
         out_.offline.push_back(partition);
-        (state.partitions->ownersOf(partition).empty() ? ownerless_ : waiting).push_back(partition);
+        (state.partitions->ownersOf(partition).empty() ? ownerless_ : waiting_).push_back(partition);
       }
       if (live == 1 && state.facts->replicationFactor > 1) out_.lastCopies.push_back(partition);
     }
+  }
+
+  void noteRisk() {
     if (!ownerless_.empty())
       say(countOf(ownerless_.size(), "partition") + " would have no owner left (" + listOf(ownerless_) +
           "). Their data is lost.");
-    if (!waiting.empty())
-      say(countOf(waiting.size(), "partition") + " would have no live copy (" + listOf(waiting) + "). " +
+    if (!waiting_.empty())
+      say(countOf(waiting_.size(), "partition") + " would have no live copy (" + listOf(waiting_) + "). " +
           describeOfflinePartitions());
     if (!out_.lastCopies.empty())
       say(countOf(out_.lastCopies.size(), "partition") + " would have only one live copy (" +
@@ -169,12 +194,51 @@ class Simulator {
 
   std::string describeOfflinePartitions() const {
     if (!dryRun_.hasLeader()) return "They are offline until an owner is back.";
-    if (isSafe(live_) && live_.rebalancePolicy->noWholeOwner == NoWholeOwner::Wait)
-      return "They wait for an owner that has all writes, or for clusterkit promote.";
-    const std::string grace =
-        live_.rebalancePolicy ? " of " + formatDuration(live_.rebalancePolicy->grace) : "";
-    return "Unless an owner is back within the grace period" + grace +
+    const auto isGivenAway = [this](const PartitionMap& map) {
+      return std::ranges::any_of(waiting_, [&](PartitionId partition) {
+        const MemberId primary = map.primaryOf(partition);
+        return dryRun_.isAlive(primary) && dryRun_.state().holdsLiveCopy(primary, partition);
+      });
+    };
+    if (!isGivenAway(*dryRun_.state().partitions))
+      return isSafe(live_) || live_.tracksCopies
+                 ? "They wait for an owner that has all writes, or for clusterkit promote."
+                 : "They are offline until an owner is back.";
+    const Duration wait = waitUntil(isGivenAway);
+    return (wait < kMinNotedWait ? "At once" : "Unless an owner is back " + inAbout(wait)) +
            ", they go to other nodes without their data.";
+  }
+
+  // Returns how long the dry run has waited before its map first had this property.
+  Duration waitUntil(const std::function<bool(const PartitionMap&)>& holds) const {
+    Duration wait{};
+    for (const DryRun::Pause& pause : dryRun_.pauses()) {
+      if (holds(*pause.map)) break;
+      wait = pause.end;
+    }
+    return wait;
+  }
+
+  void noteWaits() {
+    if (out_.copiesMoved == 0) return;
+    out_.firstCopyAfter =
+        waitUntil([this](const PartitionMap& map) { return copiesMadeBetween(*live_.partitions, map) > 0; });
+    for (const DryRun::Pause& pause : dryRun_.pauses() | std::views::reverse) {
+      if (pause.massFailure.empty()) continue;
+      if (const std::size_t late = copiesMadeBetween(*pause.map, *dryRun_.state().partitions); late > 0)
+        say("The loss of " + listOf(live_, pause.massFailure) + " is a mass failure: " + copiesInWords(late) +
+            " would wait for mass_failure_grace, which ends " + inAbout(pause.end) +
+            ". After the grace period, clusterkit rebalance ends the wait.");
+      return;
+    }
+  }
+
+  std::string describeCopies() const {
+    if (out_.copiesMoved == 0) return "No copy would be made";
+    const std::string copies = copiesInWords(out_.copiesMoved) + " would be made";
+    if (isPaused(live_)) return copies + " once the rebalance is resumed";
+    if (out_.firstCopyAfter < kMinNotedWait) return copies;
+    return copies + ", starting " + inAbout(out_.firstCopyAfter);
   }
 
   void compare() {
@@ -189,9 +253,9 @@ class Simulator {
                             idsOf(end, end.partitions->ownersOf(partition))};
       count(move.from, &Simulation::Node::before);
       count(move.to, &Simulation::Node::after);
-      for (const NodeId& id : move.to) out_.copiesMoved += std::ranges::count(move.from, id) == 0 ? 1 : 0;
       if (move.from != move.to) out_.moves.push_back(std::move(move));
     }
+    out_.copiesMoved = copiesMadeBetween(*live_.partitions, *end.partitions);
   }
 
   void noteLostMajority() {
@@ -202,6 +266,8 @@ class Simulator {
         situation_.membership.quorumOutside
             ? "No node would be left."
             : "No majority of the voters would be left: nothing could be written, and no owner would change.";
+    if (!out_.offline.empty())
+      out_.summary += " " + countOf(out_.offline.size(), "partition") + " would be offline.";
     say("Without a leader there is no failover: " + countOf(headless, "partition") +
         " would have a dead primary until enough nodes are back, or until clusterkit recover.");
     if (!changes_.add.empty() || !changes_.remove.empty())
@@ -213,15 +279,13 @@ class Simulator {
       return !move.to.empty() && (move.from.empty() || move.from.front() != move.to.front());
     };
     const auto primaries = static_cast<std::size_t>(std::ranges::count_if(out_.moves, changesPrimary));
-    out_.summary = out_.moves.empty()
-                       ? "No owner would change"
-                       : (out_.copiesMoved == 0 ? "No copy" : copiesInWords(out_.copiesMoved)) +
-                             " would be made, and " + countOf(primaries, "partition") +
-                             " would get another primary";
+    out_.summary = out_.moves.empty() ? "No owner would change"
+                                      : describeCopies() + ", and " + countOf(primaries, "partition") +
+                                            " would get another primary";
     if (!ownerless_.empty())
       out_.summary += "; the data of " + countOf(ownerless_.size(), "partition") + " would be lost";
-    if (const std::size_t waiting = out_.offline.size() - ownerless_.size(); waiting > 0)
-      out_.summary += "; " + countOf(waiting, "partition") + " would be offline.";
+    if (!waiting_.empty())
+      out_.summary += "; " + countOf(waiting_.size(), "partition") + " would be offline.";
     else if (!ownerless_.empty())
       out_.summary += ".";
     else if (!out_.lastCopies.empty())
@@ -271,6 +335,7 @@ class Simulator {
   DryRun dryRun_;
   std::map<NodeId, Simulation::Node> nodes_;
   std::vector<PartitionId> ownerless_;  // the offline partitions that have no owner left
+  std::vector<PartitionId> waiting_;    // the other offline partitions
   std::uint64_t lastMember_ = 0;
   Simulation out_;
 };

@@ -47,6 +47,7 @@ struct Simulation {
   std::vector<std::string> findings;
   // These compare the current map with the map after all moves have finished.
   std::size_t copiesMoved = 0;
+  Duration firstCopyAfter{};  // The leader waits this long before it begins the first of those copies.
   std::vector<Move> moves;
   std::vector<Node> nodes;  // sorted by id
   // The partitions at risk right after the changes, before anything is copied. `offline` ones have no live

@@ -126,6 +126,51 @@ TEST(WhatIf, MovesNothingWithoutAMajorityUnlessAnEngineHasTheQuorum) {
   EXPECT_EQ(simulate(situationIn(ClusterSim(options, 3)), two).nodes[2].after.primaries, 32U);
 }
 
+TEST(WhatIf, SaysHowLongTheControllerWaitsBeforeItCopies) {
+  for (const std::vector<NodeId>& failing : {std::vector<NodeId>{"node-5"}, {"node-4", "node-5"}}) {
+    ClusterSim sim(newestOptions(HandoffMode::Immediate, 3), 5);
+    SetRebalancePolicy brake{*sim.state().rebalancePolicy};
+    brake.policy.massFailureGrace = seconds(90);
+    ASSERT_TRUE(sim.apply(brake).applied());
+    const Simulation simulation = simulate(situationIn(sim), {.fail = failing});
+    const bool isMassFailure = failing.size() > 1;
+    EXPECT_THAT(simulation.summary,
+                HasSubstr(isMassFailure ? "starting in about 90s" : "starting in about 10s"));
+    EXPECT_THAT(simulation.findings, Contains(HasSubstr("is a mass failure")).Times(isMassFailure ? 1 : 0));
+
+    const auto survivingCopies = [&sim] { return sim.copiesOf(1) + sim.copiesOf(2) + sim.copiesOf(3); };
+    const std::size_t before = survivingCopies();
+    sim.kill(5);
+    if (isMassFailure) sim.kill(4);
+    sim.run(simulation.firstCopyAfter);
+    EXPECT_EQ(survivingCopies(), before);
+    sim.run(seconds(5));
+    EXPECT_GT(survivingCopies(), before);
+  }
+}
+
+TEST(WhatIf, SaysThatAPausedRebalanceMustBeResumed) {
+  ClusterSim sim(newestOptions(HandoffMode::Acknowledged), 3);
+  runAndCopy(sim, seconds(10));
+  sim.join(4);
+  sim.run(seconds(2));
+  ASSERT_TRUE(sim.apply(ControlRebalance{{}, ControlRebalance::Action::Pause}).applied());
+  EXPECT_THAT(simulate(situationIn(sim), {}).summary, HasSubstr("once the rebalance is resumed"));
+}
+
+TEST(WhatIf, StartsFromTheNodesThatAreSilent) {
+  explain::Situation situation = situationIn(ClusterSim(newestOptions(HandoffMode::Immediate, 3), 3));
+  situation.membership.leader = {};
+  situation.silent = {MemberId(2), MemberId(3)};
+  EXPECT_EQ(simulate(situation, {}).lastCopies.size(), 32U);
+  const Simulation last = simulate(situation, {.fail = {"node-1"}});
+  EXPECT_THAT(last.summary,
+              testing::AllOf(HasSubstr("No majority"), HasSubstr("32 partitions would be offline")));
+  EXPECT_THAT(last.findings, Contains(HasSubstr("assumed to have failed: node-2 and node-3")));
+  EXPECT_THAT(explainNode(situation, *situation.state.findNode(MemberId(2))).summary,
+              HasSubstr("node-2 does not respond"));
+}
+
 TEST(WhatIf, DrainsANodeWhoseRemovalIsRefusedForLastCopies) {
   const ClusterSim sim(newestOptions(HandoffMode::Immediate, 1), 3);
   const Simulation simulation = simulate(situationIn(sim), {.remove = {"node-1"}});

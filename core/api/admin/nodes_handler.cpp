@@ -3,9 +3,12 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/common/topology_view.hpp"
+#include "api/explain/routes.hpp"
 #include "base/text.hpp"
+#include "cluster/apply/apply.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "cluster/model/copy_waits.hpp"
+#include "controller/members/drain_guard.hpp"
 #include "facade/cluster_health.hpp"
 #include "http/common/query.hpp"
 
@@ -17,35 +20,6 @@ std::string gone(const NodeId& id, LogIndex index) {
   JsonText json;
   json.beginObject().field("node_id", id).field("index", index.value).endObject();
   return json.take();
-}
-
-// What is left of the cluster once the node has left.
-std::string costOfDrain(const ClusterState& state, const Membership& membership, const NodeId& id,
-                        const SharedEngineStatus& engine) {
-  const NodeRecord* leaves = &requireNode(state, id);
-  const std::vector<MemberId> voting = membership.all(MemberKind::Voter);
-  std::size_t staying = 0, willing = 0, declining = 0;
-  for (const auto& entry : state.nodes) {
-    const NodeRecord& node = *entry.value;
-    if (&node == leaves || !isLive(node.status) || node.drainRequested) continue;
-    ++staying;
-    willing += node.nonVoter ? 0 : 1;
-    declining += node.nonVoter && std::ranges::count(voting, node.spec.member) > 0 ? 1 : 0;
-  }
-  const std::size_t partitions = state.partitions->countOwnedBy(leaves->spec.member);
-  JsonText json;
-  json.beginObject().flag("dry_run", true).field("node", id).field("partitions_to_move", partitions);
-  json.field("live_nodes", staying)
-      .field("copies", std::min<std::size_t>(staying, state.facts->replicationFactor));
-  if (engine && engine->quorumOutside) {
-    if (engine->copies != 0) json.field("disks_per_write", engine->copies);
-    json.field("nodes_that_may_fail", std::max<std::size_t>(staying, 1) - 1);
-  } else {
-    const std::size_t voters = votersAmong(willing, declining, state.facts->maxVoters);
-    json.field("disks_per_write", disksPerWrite(voters, staying))
-        .field("nodes_that_may_fail", (voters - 1) / 2);
-  }
-  return json.endObject().take();
 }
 
 void writeOwned(JsonText& json, const ClusterState& state, MemberId member) {
@@ -72,7 +46,8 @@ std::size_t countNotInSync(const ClusterState& state, MemberId member) {
 
 class NodesHandler {
  public:
-  explicit NodesHandler(const Cluster& api) : api_(api) {}
+  NodesHandler(const Cluster& api, std::shared_ptr<Inquiries> inquiries)
+      : api_(api), inquiries_(std::move(inquiries)) {}
   void addTo(Router& router);
 
  private:
@@ -80,12 +55,14 @@ class NodesHandler {
   template <class Change>
   void change(Call& call, const char* verb) const;
   void drain(Call& call) const;
+  void refuseEndlessDrain(Call& call) const;
   void undrain(Call& call) const;
   void remove(Call& call) const;
   MemberId memberOf(const NodeId& id) const;
   std::string describe(const NodeId& id) const;
 
   const Cluster& api_;
+  const std::shared_ptr<Inquiries> inquiries_;
 };
 
 void NodesHandler::addTo(Router& router) {
@@ -108,8 +85,11 @@ std::string NodesHandler::describe(const NodeId& id) const {
   more.field("joined_at", rfc3339(node->joinedAt)).flag("drain_requested", node->drainRequested);
   writeOwned(more.key("partitions"), *state, node->spec.member);
   if (isSafe(*state)) more.field("partitions_not_in_sync", countNotInSync(*state, node->spec.member));
-  if (const auto why = node->drainRequested ? whyDrainWaits(*state, node->spec.member) : ""; !why.empty())
-    more.field("drain_waits_for", why);
+  if (node->drainRequested) {
+    std::string why = whyDrainCannotEnd(*node, *api_.reader.membership(), *state);
+    if (why.empty()) why = whyDrainWaits(*state, node->spec.member);
+    if (!why.empty()) more.field("drain_waits_for", why);
+  }
   if (const auto none = whyNoPartitions(*state, *node, api_.local.node().news))
     writeNoPartitions(more, *none);
   more.endObject();
@@ -146,12 +126,29 @@ MemberId NodesHandler::memberOf(const NodeId& id) const {
 
 void NodesHandler::drain(Call& call) const {
   const Query query(call.request.query, {"dry_run"});
-  if (!query.flag("dry_run")) return change<DrainNode>(call, "drain");
-  const auto state = api_.reader.state();
-  requireCluster(*state);
-  call.responder.respond(
-      jsonResponse(costOfDrain(*state, *api_.reader.membership(), call.path[0], api_.local.node().engine)));
+  if (!query.flag("dry_run")) {
+    refuseEndlessDrain(call);
+    return change<DrainNode>(call, "drain");
+  }
+  requireNode(*api_.reader.state(), call.path[0]);
+  respondWithDrainForecast(api_, *inquiries_, call);
 }
+
+// The replicated state does not say who votes, so apply cannot refuse this. A repeated request keeps its outcome.
+void NodesHandler::refuseEndlessDrain(Call& call) const {
+  const auto state = api_.reader.state();
+  const NodeRecord* node = state->findNode(call.path[0]);
+  if (node == nullptr || node->drainRequested) return;
+  std::string why = whyDrainCannotEnd(*node, *api_.reader.membership(), *state);
+  if (why.empty()) return;
+  requireCurrentState(call);
+  if (auto key = writeOptions(call).idempotency) {
+    key->request = "drain " + call.path[0];
+    if (outcomeOfRepeated(*state, *key)) return;
+  }
+  throw RequestError(errorOf(Outcome{OutcomeCode::LastNode, {}, 0, std::move(why)}));
+}
+
 void NodesHandler::undrain(Call& call) const {
   const Query none(call.request.query, {});
   change<UndrainNode>(call, "undrain");
@@ -172,8 +169,8 @@ void NodesHandler::remove(Call& call) const {
 
 }  // namespace
 
-void addNodesRoutes(Router& router, const Backends& backends) {
-  router.mount<NodesHandler>(backends.cluster);
+void addNodesRoutes(Router& router, const Backends& backends, std::shared_ptr<Inquiries> inquiries) {
+  router.mount<NodesHandler>(backends.cluster, std::move(inquiries));
   addCanStopRoute(router, backends);
 }
 

@@ -12,6 +12,7 @@
 namespace clusterkit::http {
 
 class AccessGate;
+class Inquiries;
 
 // The maximum number of concurrent snapshot downloads per HTTP thread. Each download keeps its state in
 // memory while writes continue.
@@ -31,7 +32,7 @@ void addJoinRoutes(Router& router, const Backends& backends, const AccessGate& g
 void addLoadRoutes(Router& router, const Backends& backends);
 void addMapRoutes(Router& router, const Backends& backends, IpFormat ipFormat);
 void addMetricsRoutes(Router& router, const Backends& backends, const ServerMeters& meters);
-void addNodesRoutes(Router& router, const Backends& backends);
+void addNodesRoutes(Router& router, const Backends& backends, std::shared_ptr<Inquiries> inquiries);
 void addCanStopRoute(Router& router, const Backends& backends);
 void addOpenApiRoutes(Router& router);
 void addProbeRoutes(Router& router, const Backends& backends);

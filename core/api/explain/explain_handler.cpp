@@ -133,9 +133,10 @@ void addExplainRoutes(Router& router, const Backends& backends, const std::share
     const Asked asked{query.text("partition"), query.text("node"), query.text("group")};
     if (asked.partition.has_value() == asked.node.has_value() || (asked.node && asked.group))
       refuseRequest("name one subject: partition=P, node=N, or group=G&partition=P");
-    inquiries->answer(call.responder, [&cluster, asked](const AbortSwitch&) {
-      return explainAsked(situationOf(cluster), asked);
-    });
+    answerInSituation(cluster, *inquiries, call.responder,
+                      [asked](const explain::Situation& situation, const AbortSwitch&) {
+                        return explainAsked(situation, asked);
+                      });
   };
   router.add({Method::get, "/v1/explain", RequiredAccess::readOwners(), 0, why});
   router.add({Method::get, "/v1/partitions/{id}/owners", RequiredAccess::read(AccessArea::Nodes), 0,

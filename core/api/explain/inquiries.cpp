@@ -21,9 +21,9 @@ constexpr int kServesPerCost = 4;
 
 Error busyError(const char* why) { return {ErrorCode::unavailable, why, Applied::no}; }
 
-void respondOrFail(Responder& responder, const std::function<Response()>& respond) {
+void runOrFail(Responder& responder, const std::function<void()>& step) {
   try {
-    responder.respond(respond());
+    step();
   } catch (const RequestError& refused) {
     responder.fail(refused.error());
   } catch (const std::exception& broken) {
@@ -54,21 +54,26 @@ void Inquiries::answer(Responder& responder, Work work) {
   start(explainers_, kExplainers);
   explainers_->tryRun([this, queued = std::make_shared<QueuedInquiry>(responder), work = std::move(work)] {
     pthread_setname_np(pthread_self(), "ck-explain");
-    respondOrFail(queued->responder, [&] { return work(*abort_); });
+    runOrFail(queued->responder, [&] { queued->responder.respond(work(*abort_)); });
   });
 }
 
 void Inquiries::check(Responder& responder, Report report) {
+  afterRound(responder,
+             [report = std::move(report)](Responder& to, const auto& round) { to.respond(report(*round)); });
+}
+
+void Inquiries::afterRound(Responder& responder, AfterRound next) {
   std::unique_lock lock(mutex_);
   start(checker_, kChecker);
   if (last_ && std::chrono::steady_clock::now() < lastIsGoodUntil_) {
     const auto round = last_;
     lock.unlock();
-    return responder.respond(report(*round));
+    return next(responder, round);
   }
   if (waiters_.size() >= kMaxCheckWaiters)
     throw RequestError(busyError("too many requests are waiting for the check"));
-  waiters_.push_back({std::move(responder), std::move(report)});
+  waiters_.push_back({std::move(responder), std::move(next)});
   if (waiters_.size() == 1) checker_->tryRun([this] { runRound(); });
 }
 
@@ -95,7 +100,7 @@ void Inquiries::runRound() {
   }
   for (Waiter& waiter : waiters) {
     if (round)
-      respondOrFail(waiter.responder, [&] { return waiter.report(*round); });
+      runOrFail(waiter.responder, [&] { waiter.next(waiter.responder, round); });
     else
       waiter.responder.fail({ErrorCode::unavailable, failure, Applied::no});
   }

@@ -21,6 +21,8 @@ class Inquiries {
   // Computes a response, and may throw RequestError. `abort` is triggered when the node stops.
   using Work = std::function<Response(const AbortSwitch& abort)>;
   using Report = std::function<Response(const CheckRound&)>;
+  // Continues a request without blocking, and may throw RequestError.
+  using AfterRound = std::function<void(Responder&, const std::shared_ptr<const CheckRound>&)>;
 
   // `cluster` and `peers` must outlive this object. Threads and descriptors are created at the first request.
   Inquiries(const Cluster& cluster, const PeerClient* peers, MakeRoutes makeRoutes)
@@ -33,6 +35,8 @@ class Inquiries {
   void answer(Responder& responder, Work work);
   // Acts as answer(), with a report of a recent round, of the round in progress, or of a new one.
   void check(Responder& responder, Report report);
+  // Calls `next` with such a round, on this thread or on that of the check. It may move from `responder`.
+  void afterRound(Responder& responder, AfterRound next);
 
   // Aborts the work in progress, waits for the threads, and refuses later requests. Call it on the control
   // thread.
@@ -41,7 +45,7 @@ class Inquiries {
  private:
   struct Waiter {
     Responder responder;
-    Report report;
+    AfterRound next;
   };
 
   void start(std::unique_ptr<ThreadWorkers>& threads, ThreadWorkers::Limits limits);

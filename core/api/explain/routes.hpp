@@ -15,4 +15,7 @@ void addCheckRoutes(Router& router, const AccessGate& gate, const std::shared_pt
 void addExplainRoutes(Router& router, const Backends& backends, const std::shared_ptr<Inquiries>& inquiries);
 void addSimulateRoutes(Router& router, const Backends& backends, const std::shared_ptr<Inquiries>& inquiries);
 
+// Responds to the dry run of a drain, whose route is among those of the nodes.
+void respondWithDrainForecast(const Cluster& cluster, Inquiries& inquiries, Call& call);
+
 }  // namespace clusterkit::http

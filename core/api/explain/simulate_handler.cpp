@@ -41,7 +41,10 @@ void writeShare(JsonText& json, const char* name, const explain::Simulation::Sha
 std::string simulationJson(const explain::Simulation& simulation) {
   JsonText json;
   writeTexts(json.beginObject().field("summary", simulation.summary), "findings", simulation.findings);
-  json.field("copies_moved", simulation.copiesMoved).key("moves").beginArray();
+  json.field("copies_moved", simulation.copiesMoved);
+  json.key("first_copy_after_ms")
+      .integer(std::chrono::floor<std::chrono::milliseconds>(simulation.firstCopyAfter).count());
+  json.key("moves").beginArray();
   for (const explain::Simulation::Move& move : simulation.moves) {
     writeTexts(json.beginObject().field("partition", toString(move.partition)), "from", move.from);
     writeTexts(json, "to", move.to);
@@ -59,16 +62,9 @@ std::string simulationJson(const explain::Simulation& simulation) {
   return json.endObject().take();
 }
 
-// The simulation stops before the server's timeout for the request.
-Response simulationResponse(const Cluster& cluster, const explain::WhatIf& changes,
-                            const AbortSwitch& abort) try {
-  explain::Situation situation = situationOf(cluster);
-  if (const PlanCache* cache = cluster.plans)
-    situation.plans = [cache](const PlanInput& input) { return cache->getWithoutKeeping(input); };
-  const auto goesOn = [&abort, deadline = clusterDeadline()] {
-    if (abort.aborted()) throw RequestError(ErrorCode::unavailable, "this node is stopping", Applied::no);
-    return std::chrono::steady_clock::now() < deadline;
-  };
+Response simulationResponse(const Cluster& cluster, explain::Situation situation,
+                            const explain::WhatIf& changes, const AbortSwitch& abort) try {
+  const auto goesOn = prepareDryRun(cluster, situation, abort);
   Response response = jsonResponse(simulationJson(simulate(situation, changes, goesOn)));
   response.position = positionOf(situation.state);
   return response;
@@ -83,9 +79,10 @@ void addSimulateRoutes(Router& router, const Backends& backends,
   const auto whatIf = [&cluster = backends.cluster, inquiries](Call& call) {
     const Query none(call.request.query, {});
     const explain::WhatIf changes = parseWhatIf(JsonBody(jsonIn(call.request)));
-    inquiries->answer(call.responder, [&cluster, changes](const AbortSwitch& abort) {
-      return simulationResponse(cluster, changes, abort);
-    });
+    answerInSituation(cluster, *inquiries, call.responder,
+                      [&cluster, changes](explain::Situation situation, const AbortSwitch& abort) {
+                        return simulationResponse(cluster, std::move(situation), changes, abort);
+                      });
   };
   router.add({Method::post, "/v1/simulate", RequiredAccess::read(AccessArea::Nodes), kMaxWhatIfBody, whatIf});
 }

@@ -32,25 +32,32 @@ void ProbeResponder::answer(MemberId to, const Probe& probe) {
 
 void ProbeResponder::inquire(MemberId asker, const IndirectProbe& question) {
   if (inquiries_.size() >= kMaxInquiries) return;
+  reach(question.target, timeout_, [this, asker, question](bool reachable) {
+    const IndirectAnswer answer{question.sequence, question.target, reachable};
+    (void)peers_.send(asker, Lane::Control, answer, loop_.now() + timeout_);
+  });
+}
+
+void ProbeResponder::reach(MemberId target, Duration timeout, Reached then) {
   const std::uint64_t own = ++nextOwn_;
-  const auto added = inquiries_.try_emplace(own, asker, question, loop_, [this, own] { finish(own, false); });
-  added.first->second.expiry.startAfter(timeout_);
-  (void)peers_.send(question.target, Lane::Control, Probe{own, {}, {}}, loop_.now() + timeout_);
+  const auto added =
+      inquiries_.try_emplace(own, target, std::move(then), loop_, [this, own] { finish(own, false); });
+  added.first->second.expiry.startAfter(timeout);
+  (void)peers_.send(target, Lane::Control, Probe{own, {}, {}}, loop_.now() + timeout);
 }
 
 void ProbeResponder::onAnswer(MemberId from, const ProbeAnswer& answer) {
   const std::uint64_t sequence = answer.sequence;
   if ((sequence & kForOthers) == 0) return answered_(from, answer);
   const auto inquiry = inquiries_.find(sequence);
-  if (inquiry != inquiries_.end() && inquiry->second.question.target == from) finish(sequence, true);
+  if (inquiry != inquiries_.end() && inquiry->second.target == from) finish(sequence, true);
 }
 
 void ProbeResponder::finish(std::uint64_t own, bool reachable) {
   const auto found = inquiries_.find(own);
-  const MemberId asker = found->second.asker;
-  const IndirectAnswer answer{found->second.question.sequence, found->second.question.target, reachable};
+  Reached then = std::move(found->second.then);
   inquiries_.erase(found);
-  (void)peers_.send(asker, Lane::Control, answer, loop_.now() + timeout_);
+  then(reachable);
 }
 
 }  // namespace clusterkit

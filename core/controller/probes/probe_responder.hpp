@@ -21,15 +21,19 @@ class ProbeResponder {
 
   void setTimeout(Duration timeout) { timeout_ = timeout; }
 
+  using Reached = UniqueFunction<void(bool reachable)>;
+  // Probes `target` once, and calls `then` at its response or after `timeout`. Destruction drops the callback.
+  void reach(MemberId target, Duration timeout, Reached then);
+
   static constexpr std::size_t kMaxInquiries = 1024;  // under way for others
 
  private:
   struct Inquiry {
-    Inquiry(MemberId from, const IndirectProbe& asked, EventLoop& loop, Task onTimeout)
-        : asker(from), question(asked), expiry(loop, std::move(onTimeout)) {}
+    Inquiry(MemberId probed, Reached callback, EventLoop& loop, Task onTimeout)
+        : target(probed), then(std::move(callback)), expiry(loop, std::move(onTimeout)) {}
 
-    MemberId asker;
-    IndirectProbe question;
+    MemberId target;
+    Reached then;
     LoopTimer expiry;
   };
 
