@@ -1,12 +1,13 @@
 // Every change asks first. The question stays open while the node works, and shows a refusal in place.
-import { failureOf } from '../lib/api.js';
+import { call, failureOf } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { redraw } from '../lib/frame.js';
-import { refreshAll } from '../lib/store.js';
+import { refreshAll, use } from '../lib/store.js';
 import { sentence } from '../lib/words.js';
 import { note } from './basics.js';
 
 const TOLD_MS = 6000;
+const PREVIEW_MS = 5000;
 
 /** @typedef {{ question: Question, key: string, busy: boolean, failure?: Failure }} Asking */
 /** @type {Asking | undefined} */
@@ -22,7 +23,21 @@ export function ask(question) {
   redraw();
 }
 
+/**
+ * Returns the reader of a dry run for one dialog. It shows neither the result of an earlier dialog, nor one that the node no longer confirms.
+ * @param {string} target @returns {() => Resource<any>}
+ */
+export function preview(target, method = 'GET') {
+  const key = newKey();
+  return () => {
+    const { data, error, at } = use(key, (signal) => call(target, { method, signal }), PREVIEW_MS);
+    return error ? { error, at } : { data, at };
+  };
+}
+
+/** A request that was sent cannot be canceled. The dialog closes anyway, because the node may hang. */
 export function dismiss() {
+  if (asking?.busy) tell(`${asking.question.verb} was sent, and may still take effect.`);
   asking = undefined;
   redraw();
 }
@@ -35,6 +50,9 @@ function tell(text) {
   redraw();
 }
 
+/** @param {Failure} failure */
+const described = ({ message, outcome }) => sentence(message) + (outcome === 'unknown' ? ' The change may have been made.' : '');
+
 /** @param {Asking} mine */
 async function confirm(mine) {
   if (mine.busy) return;
@@ -42,12 +60,12 @@ async function confirm(mine) {
   redraw();
   try {
     tell(await mine.question.run(mine.key));
-    if (asking === mine) dismiss();
+    if (asking === mine) asking = undefined;
   } catch (error) {
     mine.failure = failureOf(error);
     // A repetition with the same key counts once. After a refusal it would only get that refusal again.
     if (mine.failure.outcome === 'not_applied') mine.key = newKey();
-    if (asking !== mine) tell(`${mine.question.verb} failed. ${sentence(mine.failure.message)}`);
+    if (asking !== mine) tell(`${mine.question.verb}: ${described(mine.failure)}`);
   }
   mine.busy = false;
   refreshAll();
@@ -61,9 +79,10 @@ function content(mine) {
     h('h2', { id: 'question' }, title),
     h('div.stack', { id: 'consequences' }, body()),
     h('div', { role: 'alert' },
-      failure && note('bad', sentence(failure.message), failure.outcome === 'unknown' && ' The change may have been made.')),
-    h('div.row.end', {},
-      h('button', { type: 'button', autofocus: true, onclick: dismiss }, 'Cancel'),
+      failure && note('bad', described(failure))),
+    busy && h('p.faint', {}, 'The request was sent. Closing this dialog does not cancel it.'),
+    h('div.row.end', { key: 'buttons' },
+      h('button', { type: 'button', autofocus: true, onclick: dismiss }, busy || failure?.outcome === 'unknown' ? 'Close' : 'Cancel'),
       h('button', { type: 'button', class: danger ? 'danger' : 'primary', disabled: ready?.() === false, onclick: () => confirm(mine) },
         busy ? 'Working…' : verb)),
   ];

@@ -5,7 +5,8 @@ import { h } from '../lib/dom.js';
 import { read } from '../lib/store.js';
 import { count, number, span, spoken } from '../lib/words.js';
 import { age, ago, badge, bar, button, card, facts, faint, joined, link, nodeLinks, padded, shown } from './basics.js';
-import { ask } from './dialog.js';
+import { ask, preview } from './dialog.js';
+import { refusesChanges } from './node_actions.js';
 import { table } from './table.js';
 
 const MOVES_IN_PREVIEW = 200;
@@ -24,17 +25,17 @@ export const movesTable = (moves, size = 20) => table({
 });
 
 function start() {
-  /** @returns {Resource<Preview>} */
-  const preview = () => read('v1/rebalance?dry_run=true', { every: 10000 });
+  /** @type {() => Resource<Preview>} */
+  const planned = preview('v1/rebalance?dry_run=true');
   ask({
     title: 'Rebalance the partitions?',
     verb: 'Start rebalance',
-    ready: () => Boolean(preview().data?.partitions_to_move),
-    body: () => shown(preview(), (plan) => (plan.partitions_to_move ? [
+    ready: () => Boolean(planned().data?.partitions_to_move),
+    body: () => shown(planned(), (plan) => (plan.partitions_to_move ? [
       facts({ 'Partitions that move': number(plan.partitions_to_move), 'Copies to make': number(plan.copies_moved), 'New primaries': number(plan.primaries_changed) }),
       h('div.card', {}, movesTable(plan.moves.slice(0, MOVES_IN_PREVIEW), MOVES_IN_PREVIEW)),
       plan.moves.length > MOVES_IN_PREVIEW && faint(`These are the first ${MOVES_IN_PREVIEW} moves.`),
-    ] : h('p', {}, 'Nothing would move: the partitions are spread as evenly as they can be.'))),
+    ] : h('p', {}, 'Nothing would move now.'))),
     run: (key) => post('v1/rebalance', key).then(() => 'The rebalance has begun.'),
   });
 }
@@ -54,8 +55,10 @@ function control(action, plan) {
   }), { style: 'small', about: 'the rebalance' });
 }
 
+const mayRebalance = () => may('nodes', 'write') && !refusesChanges();
+
 /** @param {Rebalance} [now] */
-export const rebalanceButton = (now) => may('nodes', 'write') && now?.state === 'idle' && button('Rebalance…', start, { style: 'primary' });
+export const rebalanceButton = (now) => mayRebalance() && now?.state === 'idle' && button('Rebalance…', start, { style: 'primary' });
 
 /** @param {Handoff} handoff */
 function waited({ partition }) {
@@ -84,5 +87,5 @@ export function rebalanceCard({ state, rebalance: plan }, withMoves = false) {
       ],
     }),
   ], !withMoves && link(['partitions'], 'See the moves'),
-  may('nodes', 'write') && [control(state === 'paused' ? 'resume' : 'pause', plan.plan), control('cancel', plan.plan)]);
+  mayRebalance() && [control(state === 'paused' ? 'resume' : 'pause', plan.plan), control('cancel', plan.plan)]);
 }

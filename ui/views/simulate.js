@@ -1,9 +1,10 @@
 // What if nodes fail, go or come? The scenario is in the URL, and the node answers by the code that would do it.
-import { members } from '../lib/cluster.js';
+import { call } from '../lib/api.js';
+import { healthOf, isSilent, members } from '../lib/cluster.js';
 import { h, submitted, typed } from '../lib/dom.js';
 import { NODE_EVENTS, REBALANCE_EVENTS } from '../lib/event_log.js';
 import { amend, route } from '../lib/route.js';
-import { read } from '../lib/store.js';
+import { use } from '../lib/store.js';
 import { compare, count, number } from '../lib/words.js';
 import { badge, bar, button, card, empty, facts, faint, heading, joined, link, note, padded, shown } from '../parts/basics.js';
 import { advice } from '../parts/explain.js';
@@ -26,7 +27,9 @@ function added(text) {
 }
 
 /** @param {Member} node */
-function fateOf({ id, zone, status }) {
+function fateOf(node) {
+  const { id, zone } = node;
+  const status = healthOf(node);
   const fate = chosen('fail').includes(id) ? 'fail' : chosen('remove').includes(id) ? 'remove' : '';
   const onchange = (/** @type {Event} */ event) => amend({ ...withItem('fail', id, typed(event) === 'fail'), ...withItem('remove', id, typed(event) === 'remove') });
   return h('div.row.apart', { key: id }, h('span.row', {}, id, faint(zone), status !== 'active' && badge(status)),
@@ -91,12 +94,14 @@ function outcome({ summary, findings, copies_moved: copied, moves, nodes, offlin
 function draw() {
   const json = { fail: chosen('fail'), remove: chosen('remove'), fail_zones: chosen('zone'), add: chosen('add').map(added) };
   const any = Object.values(json).some((list) => list.length);
+  // Without a leader no event tells of a failure, and a result from before it must not stay.
+  const key = JSON.stringify(['simulate', json, members().data?.nodes.filter(isSilent).map((node) => node.id)]);
   return [
     heading('What if', { below: 'Try a failure or a change on the live map. Nothing is changed.' }, any && link(['simulate'], 'Start over')),
     h('div.aside', {},
       card('Suppose that', shown(members(), ({ nodes }) => scenario(nodes))),
       h('div.stack', {}, any
-        ? shown(read('v1/simulate', { method: 'POST', json, every: 30000 }), outcome)
+        ? shown(use(key, (signal) => call('v1/simulate', { method: 'POST', json, signal }), 30000), outcome)
         : h('div.card', {}, empty('Let a node fail, remove one, or add one', 'You see the moves, the balance, and the partitions whose last copy is at risk.')))),
   ];
 }
