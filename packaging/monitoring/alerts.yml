@@ -216,7 +216,9 @@ groups:
           runbook: docs/operate/monitoring.md#clusterkitquotaalmostused
 
       - alert: ClusterKitOtherQuotaAlmostUsed
-        expr: clusterkit_quota_used_bytes / clusterkit_quota_bytes > 0.8 and ignoring (of) clusterkit_is_leader == 1
+        expr: >-
+          (clusterkit_quota_used_bytes / clusterkit_quota_bytes > 0.8 or clusterkit_records / clusterkit_records_limit > 0.8)
+          and ignoring (of) clusterkit_is_leader == 1
         for: 10m
         labels: {severity: warning}
         annotations:

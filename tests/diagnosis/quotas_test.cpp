@@ -21,5 +21,15 @@ TEST(QuotaDiagnosis, NamesEachThatIsAlmostUsedUpAndWhatRaisesIt) {
                   testing::EndsWith("remove unused entries (docs/reference/limits.md)")));
 }
 
+TEST(QuotaDiagnosis, FailsAboveFourFifthsOfACountLimit) {
+  ClusterResponse cluster;
+  cluster.counts = {{"sessions", 8000, 10'000}};
+  EXPECT_NE(diagnose(cluster).back().name, "quotas");
+  cluster.counts.push_back({"group_partitions", 80'001, 100'000});
+  EXPECT_THAT(diagnose(cluster).back().findings,
+              testing::ElementsAre("the cluster has 80001 of at most 100000 group partitions, and more are "
+                                   "refused: remove unused ones (docs/reference/limits.md)"));
+}
+
 }  // namespace
 }  // namespace clusterkit::diagnosis

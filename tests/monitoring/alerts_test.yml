@@ -317,6 +317,12 @@ tests:
       - {series: 'clusterkit_quota_bytes{instance="bad", of="services"}', values: '100x20'}
       - {series: 'clusterkit_quota_used_bytes{instance="bad", of="locks"}', values: '50x20'}
       - {series: 'clusterkit_quota_bytes{instance="bad", of="locks"}', values: '100x20'}
+      - {series: 'clusterkit_quota_used_bytes{instance="bad", of="sessions"}', values: '30x20'}
+      - {series: 'clusterkit_quota_bytes{instance="bad", of="sessions"}', values: '100x20'}
+      - {series: 'clusterkit_records{instance="bad", of="sessions"}', values: '8500x20'}
+      - {series: 'clusterkit_records_limit{instance="bad", of="sessions"}', values: '10000x20'}
+      - {series: 'clusterkit_records{instance="bad", of="groups"}', values: '800x20'}
+      - {series: 'clusterkit_records_limit{instance="bad", of="groups"}', values: '1000x20'}
       - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x60'}
       - {series: 'clusterkit_quota_used_bytes{instance="good", of="services"}', values: '90x20'}
       - {series: 'clusterkit_quota_bytes{instance="good", of="services"}', values: '100x20'}
@@ -328,6 +334,10 @@ tests:
           - exp_labels: {severity: warning, instance: bad, of: services}
             exp_annotations:
               summary: The services take 90% of their quota, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitotherquotaalmostused
+          - exp_labels: {severity: warning, instance: bad, of: sessions}
+            exp_annotations:
+              summary: The sessions take 85% of their quota, as reported by the leader bad
               runbook: docs/operate/monitoring.md#clusterkitotherquotaalmostused
 
   - interval: 1m

@@ -172,6 +172,18 @@ void addQuotas(Gauges& gauges, const ClusterState& state) {
   gauges.add(std::move(most));
 }
 
+void addCountLimits(Gauges& gauges, const ClusterState& state) {
+  using Type = MetricFamily::Type;
+  MetricFamily counts{"clusterkit_records", "Number of records by kind.", Type::Gauge, {}};
+  MetricFamily limits{"clusterkit_records_limit", "Maximum number of records by kind.", Type::Gauge, {}};
+  for (const auto& [of, count, limit] : allCountLimits(state)) {
+    counts.samples.push_back({{{"of", std::string(of)}}, static_cast<double>(count), 0, {}});
+    limits.samples.push_back({{{"of", std::string(of)}}, static_cast<double>(limit), 0, {}});
+  }
+  gauges.add(std::move(counts));
+  gauges.add(std::move(limits));
+}
+
 }  // namespace
 
 std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeView& node,
@@ -202,6 +214,7 @@ std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeVi
   gauges.add("clusterkit_value_quota_bytes", "Quota of the key-value store (cluster.value_quota).",
              static_cast<double>(state.facts->valueQuotaBytes));
   addQuotas(gauges, state);
+  addCountLimits(gauges, state);
   for (MetricFamily& family : groupMetrics(state)) gauges.add(std::move(family));
   return gauges.take();
 }

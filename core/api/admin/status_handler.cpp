@@ -94,6 +94,9 @@ void writeQuotas(JsonText& json, const ClusterState& state) {
   json.key("quotas").beginArray();
   write({"values", "value_quota", state.valueBytes(), state.facts->valueQuotaBytes});
   for (const Quota& quota : allQuotas(state)) write(quota);
+  json.endArray().key("counts").beginArray();
+  for (const auto& [of, count, limit] : allCountLimits(state))
+    json.beginObject().field("of", of).field("count", count).field("limit", limit).endObject();
   json.endArray();
 }
 

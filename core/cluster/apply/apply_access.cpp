@@ -12,7 +12,6 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMaxTokens = 10'000;
 constexpr std::size_t kMaxRules = 100;
 constexpr std::size_t kMaxName = 64;
 constexpr std::size_t kMaxCertificateName = 256;

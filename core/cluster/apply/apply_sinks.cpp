@@ -4,12 +4,12 @@
 
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
+#include "cluster/quota/quotas.hpp"
 #include "cluster/quota/watch_mark.hpp"
 
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMaxSinks = 256;
 constexpr std::size_t kMaxNameBytes = 32;
 constexpr std::size_t kMaxAbove = 1024;
 
@@ -25,8 +25,7 @@ std::optional<Outcome> malformed(const ClusterState& state, const SetSinkCursor&
   if (command.to.cursor.delivered >= state.nextEvent)
     return refused(OutcomeCode::InvalidArgument,
                    "event " + std::to_string(command.to.cursor.delivered.value) + " has not happened yet");
-  const bool hasMark = state.level >= kWatchMarkLevel && state.sinkCursors.find(kWatchMarkName) != nullptr;
-  if (!state.sinkCursors.find(command.to.sink) && state.sinkCursors.size() >= kMaxSinks + (hasMark ? 1 : 0))
+  if (!state.sinkCursors.find(command.to.sink) && leaderSinkLimit(state).count >= kMaxLeaderSinks)
     return refused(OutcomeCode::QuotaExceeded, "256 sinks of the leader have a cursor already");
   return std::nullopt;
 }

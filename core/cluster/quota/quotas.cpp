@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cluster/quota/service_quota.hpp"
+#include "cluster/quota/watch_mark.hpp"
 
 namespace clusterkit {
 namespace {
@@ -37,6 +38,23 @@ Quota queryQuota(const ClusterState& state) { return {"queries", {}, state.queri
 
 std::array<Quota, 5> allQuotas(const ClusterState& state) {
   return {serviceQuota(state), sessionQuota(state), lockQuota(state), tokenQuota(state), queryQuota(state)};
+}
+
+CountLimit leaderSinkLimit(const ClusterState& state) {
+  const bool hasMark = state.level >= kWatchMarkLevel && state.sinkCursors.find(kWatchMarkName) != nullptr;
+  return {"leader_sinks", state.sinkCursors.size() - (hasMark ? 1 : 0), kMaxLeaderSinks};
+}
+
+std::array<CountLimit, 9> allCountLimits(const ClusterState& state) {
+  return {{{"services", state.services.size(), kMaxServices},
+           {"sessions", state.sessions.size(), kMaxSessions},
+           {"tokens", state.tokens.size(), kMaxTokens},
+           {"queries", state.queries.size(), kMaxQueries},
+           {"groups", state.groups.size(), kMaxGroups},
+           {"workers", state.workers.size(), kMaxWorkers},
+           {"group_partitions", state.groupPartitions.size(), kMaxPartitionsOfAllGroups},
+           leaderSinkLimit(state),
+           {"nodes", state.nodes.size(), kMaxNodes}}};
 }
 
 std::optional<Outcome> beyondQuota(const ClusterState& state, const Quota& quota, std::uint64_t before,

@@ -1,5 +1,5 @@
-// The limits on the total weight (weights.hpp) of each kind of record. The quota of values is in
-// apply_values.cpp.
+// The limits on the total weight (weights.hpp) and the number of each kind of record. The quota of values is
+// in apply_values.cpp.
 #pragma once
 
 #include <array>
@@ -18,6 +18,7 @@ inline constexpr FeatureLevel kQuotaLevel = 2;
 // The limit for the message of a refusal that is kept for idempotent retries. Such a message may quote the
 // request.
 inline constexpr std::size_t kMaxRememberedMessageBytes = 2048;
+inline constexpr std::size_t kMaxTokens = 10'000, kMaxLeaderSinks = 256;
 
 struct Quota {
   std::string_view of;       // This names the records in messages, such as "services".
@@ -32,6 +33,14 @@ Quota lockQuota(const ClusterState& state);
 Quota tokenQuota(const ClusterState& state);
 Quota queryQuota(const ClusterState& state);
 std::array<Quota, 5> allQuotas(const ClusterState& state);
+
+// A CountLimit is the number of records of one kind that the whole cluster may have. No setting changes it.
+struct CountLimit {
+  std::string_view of;
+  std::uint64_t count = 0, limit = 0;
+};
+CountLimit leaderSinkLimit(const ClusterState& state);  // It counts the sinks that have a cursor.
+std::array<CountLimit, 9> allCountLimits(const ClusterState& state);
 
 // Returns the refusal if changing a weight from `before` to `after` would exceed `quota`, and otherwise
 // nullopt. A weight that does not grow is never refused.
