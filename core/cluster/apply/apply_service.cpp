@@ -135,6 +135,17 @@ void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Cha
   storeService(step, std::move(service));
 }
 
+void takeOutput(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Change& change) {
+  const ServiceCheck* present = findCheck(step.state, node, change.check);
+  if (present == nullptr || present->status != change.status || present->output == change.output) return;
+  const std::string& id = *step.state.serviceIndex.byCheck.find(keyOnNode(node, change.check));
+  const ServicePointer before = *step.state.services.find(keyOnNode(node, id));
+  ServiceRecord service = *before;
+  for (ServiceCheck& check : service.checks)
+    if (check.spec.id == change.check) check.output = change.output;
+  storeOutputs(step, before, std::move(service));
+}
+
 // `node` is the record of the external node that is registered together with the service, or null.
 std::optional<Outcome> whyNotApplication(const ClusterState& state, const ServiceRecord& service,
                                          const ServiceRecord* node) {
@@ -271,15 +282,17 @@ Outcome applyBody(ApplyStep& step, const DeregisterService& command) {
 }
 
 Outcome applyBody(ApplyStep& step, const SetCheckStatuses& command) {
-  if (command.changes.size() + command.runs.size() > kMaxStatusChanges)
+  if (command.changes.size() + command.runs.size() + command.outputs.size() > kMaxStatusChanges)
     return refused(OutcomeCode::InvalidArgument, "more than 1000 changes of checks in one command");
-  for (const SetCheckStatuses::Change& one : command.changes)
-    if (one.output.size() > kMaxCheckOutput || !isUtf8(one.output))
-      return refused(OutcomeCode::InvalidArgument,
-                     "check " + one.check + " has said more than 4 KiB, or no UTF-8");
+  for (const auto* changes : {&command.changes, &command.outputs})
+    for (const SetCheckStatuses::Change& one : *changes)
+      if (one.output.size() > kMaxCheckOutput || !isUtf8(one.output))
+        return refused(OutcomeCode::InvalidArgument,
+                       "check " + one.check + " has said more than 4 KiB, or no UTF-8");
   const CheckStatus condition = conditionOf(step.state, command.node);
   for (const SetCheckStatuses::Change& one : command.changes) takeStatus(step, command.node, one);
   nodeConditionChanged(step, command.node, condition);
+  for (const SetCheckStatuses::Change& one : command.outputs) takeOutput(step, command.node, one);
   for (const SetCheckStatuses::RunChange& one : command.runs) {
     if (one.run == 0) continue;
     if (one.hasEnded)

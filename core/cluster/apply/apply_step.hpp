@@ -106,6 +106,9 @@ void emitNewAddressOf(ApplyStep& step, const NodeId& node, const PersistentMap<S
 // Stores the record and tells of what has changed; removes it, and tells of that.
 void storeService(ApplyStep& step, ServiceRecord service);
 void removeService(ApplyStep& step, ServicePointer service);
+// Stores a record that differs from `before` only in its checks' outputs. It keeps its version, and there is
+// no event.
+void storeOutputs(ApplyStep& step, ServicePointer before, ServiceRecord service);
 // Replaces a cluster-wide instance by `service`, whose node does not have its ID.
 void moveService(ApplyStep& step, ServicePointer before, ServiceRecord service);
 void removeServicesOf(ApplyStep& step, const NodeId& node);

@@ -63,12 +63,11 @@ void markListed(ApplyStep& step, const std::string& service) {
     index.changedAt.set(lostSpellingKey(service), step.index, 0);
 }
 
-// Stores a service without emitting an event.
-ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceRecord service) {
+// Stores a service with the version that it has, and tells its readers to look again.
+ServicePointer putRecord(ApplyStep& step, const ServiceRecord* before, ServiceRecord service) {
   ClusterState& state = step.state;
   step.spend(2 + service.checks.size());
-  service.createdAt = before != nullptr ? before->createdAt : step.index;
-  service.changedAt = state.serviceIndex.checkedAt = step.index;
+  state.serviceIndex.checkedAt = step.index;
   fitOutputs(state, before, service);
   pruneMovedChecks(service);
   const auto record = std::make_shared<const ServiceRecord>(std::move(service));
@@ -79,6 +78,13 @@ ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceR
   if (before != nullptr) markChanged(step, *before, changeOf(*before), staysInService ? 0 : -1);
   if (!staysInService) markChanged(step, *record, additionOf(*record), 1);
   return record;
+}
+
+// Stores a new version of a service without emitting an event.
+ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceRecord service) {
+  service.createdAt = before != nullptr ? before->createdAt : step.index;
+  service.changedAt = step.index;
+  return putRecord(step, before, std::move(service));
 }
 
 // Emits events for the services of a node whose own condition has changed.
@@ -166,6 +172,11 @@ void storeService(ApplyStep& step, ServiceRecord service) {
                              before ? ServiceChange::Kind::Updated : ServiceChange::Kind::Registered, status);
   }
   if (status != statusBefore) emitServiceChange(step, *record, kindOf(status), status);
+}
+
+void storeOutputs(ApplyStep& step, ServicePointer before, ServiceRecord service) {
+  putRecord(step, before.get(), std::move(service));
+  if (before->ofNode()) markServicesOf(step, before->node);
 }
 
 void removeService(ApplyStep& step, ServicePointer service) {

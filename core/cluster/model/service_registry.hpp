@@ -29,11 +29,13 @@ inline constexpr FeatureLevel kServiceRecordLevel = 1;
 // From this feature level on, an instance records the processes that keep it registered.
 inline constexpr FeatureLevel kServiceRunsLevel = 8;
 inline constexpr std::size_t kMaxServiceRuns = 128;  // The limit is per instance.
+// From this feature level on, a check's output is also replicated while its status stays the same.
+inline constexpr FeatureLevel kOutputUpdatesLevel = 8;
 
 struct ServiceCheck {
   CheckSpec spec;
   CheckStatus status = CheckStatus::Critical;
-  std::string output = {};  // This is the output at the time when the status changed.
+  std::string output = {};  // The check's node updates this at a limited rate.
   LogIndex changedAt = {};  // This is the index at which the status changed.
 
   friend bool operator==(const ServiceCheck&, const ServiceCheck&) = default;
@@ -141,6 +143,8 @@ struct SetCheckStatuses {
   NodeId node;
   std::vector<Change> changes = {};
   std::vector<RunChange> runs = {};
+  // These replace only the outputs of checks, and are skipped for a check that has another status by now.
+  std::vector<Change> outputs = {};
 };
 Outcome applyBody(ApplyStep& step, const RegisterService& command);
 Outcome applyBody(ApplyStep& step, const DeregisterService& command);
@@ -192,7 +196,7 @@ struct ServiceIndex {
   PersistentMap<ChangeLog<InstanceChange>> instanceChanges;
   LogIndex listedAt;    // A service or an external node was last added or removed at this index.
   LogIndex vanishedAt;  // A service last lost its final instance at this index.
-  LogIndex checkedAt;   // The status of any check last changed at this index.
+  LogIndex checkedAt;   // The status or output of any check last changed at this index.
 };
 
 namespace fields {
@@ -246,7 +250,7 @@ auto tableOf(Type<SetCheckStatuses::RunChange>)
              Varint<3, &SetCheckStatuses::RunChange::hasEnded>>;
 auto tableOf(Type<SetCheckStatuses>)
     -> Table<Data<1, &SetCheckStatuses::node>, Message<2, &SetCheckStatuses::changes>,
-             Since<8, Message<3, &SetCheckStatuses::runs>>>;
+             Since<8, Message<3, &SetCheckStatuses::runs>>, Since<8, Message<4, &SetCheckStatuses::outputs>>>;
 
 }  // namespace fields
 }  // namespace clusterkit

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <string_view>
 
 #include "base/utf8.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/quota/quotas.hpp"
 #include "cluster/quota/weights.hpp"
+#include "services/spec/cut_output.hpp"
 
 namespace clusterkit {
 namespace {
@@ -16,7 +16,6 @@ constexpr std::uint64_t kFreeMaintenanceBytes = 1536;  // This is enough for any
 // From this level on, the quota also counts the memory of running checks.
 constexpr FeatureLevel kRunningCheckLevel = 3;
 constexpr std::uint64_t kRunningCheckBytes = 768;
-constexpr std::string_view kCutMark = " [cut: service_quota is used up]";
 
 // Returns the part of a service's weight that the quota may refuse.
 std::uint64_t refusable(const ServiceRecord* service) {

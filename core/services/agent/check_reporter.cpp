@@ -52,7 +52,8 @@ CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& se
           {},
           service->clusterWide && check.output == kNoResultYet,
           unconfirmedFor,
-          hasMaintenance(*service)};
+          hasMaintenance(*service),
+          {service, &check.output}};
 }
 
 // A service that announces its start makes the earlier results void.
@@ -97,6 +98,7 @@ CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, co
       reports_(loop, log, runner_.schedule(), self_.reportsFile),
       returns_(loop, coordinator, log, self_.node, self_.boot, proposer()),
       runs_(loop, coordinator, log, self_.node, proposer()),
+      outputs_(loop, coordinator, log, runner_.schedule(), self_.node, proposer()),
       pause_(loop, [this] { proposeStatuses(loop_.now() + kChangeLimit); }),
       retry_(loop,
              [this] {
@@ -226,6 +228,7 @@ void CheckReporter::act() {
   verifyFollowedService();
   removeExpired();
   if (!retry_.pending()) proposeStatuses(loop_.now() + kChangeLimit);
+  outputs_.look();
 }
 
 // The replicated status may be from before a power cut, and a result that confirms it is not proposed.
@@ -246,7 +249,7 @@ void CheckReporter::verifyFollowedService() {
 void CheckReporter::proposeStatuses(MonotonicTime deadline) {
   if (!statusesInFlight_.empty()) return;
   if (loop_.now() < nextStatusesAt_) return pause_.startAt(nextStatusesAt_);
-  for (CheckSchedule::Change& change : runner_.schedule().changes(kMaxAtOnce))
+  for (CheckChange& change : runner_.schedule().changes(kMaxAtOnce))
     statusesInFlight_.push_back({change.check, change.result.status, std::move(change.result.output)});
   if (statusesInFlight_.empty()) return respondToWaiting();  // A later report may have undone a change.
   nextStatusesAt_ = loop_.now() + configured_.minStatusInterval;

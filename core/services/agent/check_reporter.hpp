@@ -14,15 +14,16 @@
 #include "runtime/timer.hpp"
 #include "services/agent/configured_services.hpp"
 #include "services/agent/instance_returns.hpp"
+#include "services/agent/output_reporter.hpp"
 #include "services/agent/run_reporter.hpp"
 #include "services/agent/saved_reports.hpp"
 #include "services/checks/check_runner.hpp"
 
 namespace clusterkit {
 
-// CheckReporter runs the checks, and replicates only changes of their status. It also registers the services
-// of the configuration, and deregisters services that have been critical for too long. Create, use and
-// destroy it on the loop of the checks, which is not the node loop.
+// CheckReporter runs the checks, and replicates changes of their status at once, and of their output at a
+// limited rate. It also registers the services of the configuration, and deregisters services that have been
+// critical for too long. Create, use and destroy it on the loop of the checks, which is not the node loop.
 class CheckReporter {
  public:
   struct Self {
@@ -75,6 +76,7 @@ class CheckReporter {
   SavedReports reports_;
   InstanceReturns returns_;
   RunReporter runs_;
+  OutputReporter outputs_;
   PersistentMap<ServicePointer> services_;  // The checks reflect this version of all nodes' services.
   bool behind_ = false;                     // The cluster has a newer version.
   bool begun_ = false;                      // A state has included this run of the node.

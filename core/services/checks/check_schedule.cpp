@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/utf8.hpp"
+#include "services/spec/cut_output.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit {
@@ -17,7 +18,8 @@ constexpr Duration kSlowRun = 1s;
 constexpr Duration kMissedAgain = 1s;
 constexpr CheckPace kPaces[] = {CheckPace::Quick, CheckPace::Untried, CheckPace::Slow};
 constexpr const char* kTtlExpired = "TTL expired";
-// A result that need not be replicated keeps only this many bytes of output, because no quota covers it.
+// A result that changes no status keeps only this many bytes of output, because no quota covers it. The
+// OutputQueue has its own copy.
 constexpr std::size_t kMaxUnreplicatedOutput = 256;
 
 std::size_t descriptorsOf(const CheckSpec& check) { return check.kind == CheckKind::Script ? 3 : 1; }
@@ -44,7 +46,11 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   const std::string& name = known.spec->id;
   const auto present = checks_.find(name);
   if (present != checks_.end() && *present->second.known.spec == *known.spec) {
+    // A check may clear its output. The next one is then no first reason, and waits for its turn.
+    const bool wasCleared = present->second.known.explained && present->second.known.status == known.status &&
+                            known.output && known.output->empty();
     present->second.known = known;
+    present->second.known.explained = known.explained || wasCleared;
     // The cluster no longer has the status that these failures were counted against.
     if (Check& check = present->second;
         known.status == CheckStatus::Critical && check.failures > 0 && check.found)
@@ -87,6 +93,7 @@ void CheckSchedule::remove(const std::string& name) {
   setTime(queueOf(check->second), name, check->second.nextAt, std::nullopt);
   setTime(ends_, name, check->second.deregisterAt, std::nullopt);
   changed_.erase(name);
+  outputs_.remove(name);
   checks_.erase(check);
 }
 
@@ -175,9 +182,20 @@ void CheckSchedule::found(const std::string& name, Check& check, CheckResult res
   if (const std::uint32_t kept = check.known.spec->outputBytes; kept != 0)
     result.output = cutUtf8(result.output, kept);
   check.everPassed = check.everPassed || check.successes > 0;  // A failure may count as a warning.
+  check.hasNewOutput = result.output != kNoResultYet;
   check.found = std::move(result);
   check.hadItsChance = true;
   trackChange(name, check, now);
+}
+
+// A queued output is replaced even by the replicated one, because its proposal may still be applied.
+void CheckSchedule::trackOutput(const std::string& name, Check& check, MonotonicTime now) {
+  std::string& output = check.found->output;
+  if (std::exchange(check.hasNewOutput, false) && check.known.output &&
+      (outputs_.contains(name) || !isStoredAs(output, *check.known.output)))
+    outputs_.set(name, *check.found, now);
+  if (output.size() > kMaxUnreplicatedOutput)
+    std::string(cutUtf8(output, kMaxUnreplicatedOutput - 3) + "...").swap(output);
 }
 
 void CheckSchedule::trackChange(const std::string& name, Check& check, MonotonicTime now) {
@@ -189,8 +207,7 @@ void CheckSchedule::trackChange(const std::string& name, Check& check, Monotonic
     changed_.insert(name);
   else
     changed_.erase(name);
-  if (check.found && check.found->output.size() > kMaxUnreplicatedOutput && !changed_.contains(name))
-    std::string(cutUtf8(check.found->output, kMaxUnreplicatedOutput - 3) + "...").swap(check.found->output);
+  if (check.found && !changed_.contains(name)) trackOutput(name, check, now);
   const Duration deregisterAfter = check.known.spec->deregisterAfter;
   const bool ends = status == CheckStatus::Critical && check.hadItsChance && deregisterAfter > Duration{} &&
                     !check.known.inMaintenance;
@@ -201,8 +218,15 @@ void CheckSchedule::trackChange(const std::string& name, Check& check, Monotonic
     setTime(ends_, name, check.deregisterAt, now + deregisterAfter);
 }
 
-std::vector<CheckSchedule::Change> CheckSchedule::changes(std::size_t most) const {
-  std::vector<Change> changes;
+std::vector<CheckChange> CheckSchedule::nextOutputs(MonotonicTime now) {
+  return outputs_.nextBatch(now, [this](const std::string& name, const CheckResult& result) {
+    const Known& known = checks_.at(name).known;
+    return result.status == known.status && known.output && !isStoredAs(result.output, *known.output);
+  });
+}
+
+std::vector<CheckChange> CheckSchedule::changes(std::size_t most) const {
+  std::vector<CheckChange> changes;
   for (const std::string& name : changed_) {
     if (changes.size() == most) break;
     changes.push_back({name, *checks_.at(name).found});

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "services/checks/check_result.hpp"
+#include "services/checks/output_queue.hpp"
 #include "services/checks/shortage.hpp"
 
 namespace clusterkit {
@@ -47,6 +48,9 @@ class CheckSchedule {
     // time counts against the check's TTL or threshold, and the first result is replicated in any case.
     std::optional<Duration> unconfirmedFor = {};
     bool inMaintenance = false;  // `deregister_after` starts again when the service's maintenance ends.
+    // This is the replicated output, and shares the record of the state. If it is null, only changes() has
+    // the check's outputs.
+    std::shared_ptr<const std::string> output = {};
   };
   // Adds or updates a check. Returns true if the check is new or its definition has changed; its schedule
   // then starts again.
@@ -72,13 +76,14 @@ class CheckSchedule {
   // Returns the TTLs that have not expired, by check id and without outputs.
   std::map<std::string, TtlReport> ttlReports() const;
 
-  struct Change {
-    std::string check;
-    CheckResult result;
-  };
   // Returns up to `most` checks whose replicated status differs from the local one or awaits a confirmation,
   // or that are not passing and have no replicated output yet.
-  std::vector<Change> changes(std::size_t most) const;
+  std::vector<CheckChange> changes(std::size_t most) const;
+  // Returns the next batch of checks of which only the output differs from the replicated one. OutputQueue
+  // has the rules. A check is returned again until put() has brought its output.
+  std::vector<CheckChange> nextOutputs(MonotonicTime now);
+  // Returns when nextOutputs() may have work, or nothing if only a new result can create work.
+  std::optional<MonotonicTime> outputsDueAt() const { return outputs_.dueAt(); }
   bool isChanged(const std::string& check) const { return changed_.contains(check); }
   std::optional<CheckStatus> statusOf(const std::string& check) const;
   // Returns whether the check has had a successful run or report on this node.
@@ -104,6 +109,7 @@ class CheckSchedule {
 
     Known known;
     std::optional<CheckResult> found;
+    bool hasNewOutput = false;  // The output of `found` is complete, and has not been given to outputs_.
     bool hadItsChance = false;  // `deregister_after` applies only once this is true.
     bool everPassed = false;
     bool expired = false;                       // It has been critical for longer than `deregister_after`.
@@ -126,6 +132,7 @@ class CheckSchedule {
   void startTtl(const std::string& name, Check& check, MonotonicTime now);
   void count(const std::string& name, Check& check, CheckResult result, MonotonicTime now);
   void found(const std::string& name, Check& check, CheckResult result, MonotonicTime now);
+  void trackOutput(const std::string& name, Check& check, MonotonicTime now);
   void trackChange(const std::string& name, Check& check, MonotonicTime now);
 
   std::size_t room_ = std::numeric_limits<std::size_t>::max(), used_ = 0;  // descriptors
@@ -135,6 +142,7 @@ class CheckSchedule {
   Queue ttls_;                     // by nextAt: checks with a time to live
   Queue ends_;                     // by deregisterAt
   std::set<std::string> changed_;  // changes() returns these checks.
+  OutputQueue outputs_;
 };
 
 }  // namespace clusterkit

@@ -1,5 +1,6 @@
 // What a full quota refuses, and what it must never stand in the way of.
 #include "cluster/quota/quota_fixture.hpp"
+#include "services/spec/cut_output.hpp"
 
 namespace clusterkit {
 namespace {
@@ -77,6 +78,17 @@ TEST_F(FullServiceQuota, LetsChecksChangeAndCutsWhatTheySay) {
   must(serviceQuotaOf(kMebibyte));
   must(SetCheckStatuses{"node-2", {{"s0", CheckStatus::Critical, said}}});
   EXPECT_EQ(check("node-2", "s0").output, said) << "it needs no more room than before";
+}
+
+TEST_F(FullServiceQuota, CutsANewOutputSoThatItsNodeRecognizesIt) {
+  const std::uint64_t used = serviceQuota(state()).used;
+  std::string output = "x";
+  while (output.size() < 1000) output += "€";
+  must(SetCheckStatuses{.node = "node-2", .outputs = {{"s0", check("node-2", "s0").status, output}}});
+  EXPECT_THAT(check("node-2", "s0").output, EndsWith(kCutMark));
+  EXPECT_TRUE(isStoredAs(output, check("node-2", "s0").output));
+  EXPECT_FALSE(isStoredAs("y" + output, check("node-2", "s0").output));
+  EXPECT_EQ(serviceQuota(state()).used, used);
 }
 
 TEST_F(FullServiceQuota, LetsANodeJoinWithItsConfigurationButNoClientAddToThat) {

@@ -54,7 +54,7 @@ class Checks : public testing::Test {
   std::optional<CheckResult> news(const std::string& id = "x") {
     std::optional<CheckResult> found;
     loop_.call([&] {
-      for (CheckSchedule::Change& change : runner_->schedule().changes(runner_->schedule().size()))
+      for (CheckChange& change : runner_->schedule().changes(runner_->schedule().size()))
         if (change.check == id) found = std::move(change.result);
     });
     return found;
