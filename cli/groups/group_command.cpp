@@ -225,12 +225,12 @@ void drainWorker(const Session& session, const Arguments& arguments) {
 }
 
 void undrainWorker(const Session& session, const Arguments& arguments) {
-  controlWorker(session, withNames(arguments), "undrain", "takes partitions again");
+  controlWorker(session, withNames(arguments), "undrain", "is no longer drained");
 }
 
 void evictWorker(const Session& session, const Arguments& arguments) {
   controlWorker(session, withNames(arguments), "evict",
-                "is evicted: its partitions move when its lease expires");
+                "is evicted: its partitions move once its lease has expired");
 }
 
 void pinToWorker(const Session& session, const Arguments& arguments) {

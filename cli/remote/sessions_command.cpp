@@ -16,8 +16,8 @@ void endSession(const Session& session, const Arguments& arguments) {
 }
 
 void listLocks(const Session& session, const Arguments&) {
-  const std::vector<Column> columns{
-      {"KEY", "key"}, {"SPACE", "space"}, {"SESSION", "session"}, {"NAME", "name"}, {"INDEX", "index"}};
+  const std::vector<Column> columns{{"KEY", "key"},   {"SPACE", "space"}, {"SESSION", "session"},
+                                    {"NAME", "name"}, {"INDEX", "index"}, {"VALUE", "value"}};
   printPages(session, {"/v1/locks?limit=1000", "locks"}, columns, "-", "no locks are held");
 }
 

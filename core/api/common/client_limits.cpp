@@ -67,12 +67,14 @@ void ClientLimits::refuse(std::unique_lock<std::mutex> lock, const std::string& 
   if (isNews) notices_.count(key, now);
   lock.unlock();
   if (isNews && notice_) notice_(client, what);
+  const auto wait = std::chrono::ceil<std::chrono::seconds>(until - now);
   Error error{ErrorCode::tooManyRequests,
               what == kLogins ? "too many failed logins from this address: the token may have expired, or "
-                                "been revoked or replaced; use a valid one, or wait a minute"
+                                "been revoked or replaced; use another one, or wait " +
+                                    std::to_string(wait.count()) + " s"
                               : "more writes from this address than http.max_writes_per_second allows",
               Applied::no};
-  error.retryAfter = std::chrono::ceil<std::chrono::seconds>(until - now);
+  error.retryAfter = wait;
   throw RequestError(std::move(error));
 }
 

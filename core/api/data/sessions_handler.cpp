@@ -1,6 +1,7 @@
 // POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; GET /v1/locks; POST
 // /v1/locks/resume.
 #include "api/common/api_answers.hpp"
+#include "api/common/caller_permissions.hpp"
 #include "api/common/list_size.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/session_permissions.hpp"
@@ -9,11 +10,12 @@
 #include "base/json_body.hpp"
 #include "base/json_text.hpp"
 #include "base/units.hpp"
+#include "base/utf8.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kBodyLimit = 4096;
+constexpr std::size_t kBodyLimit = 4096, kMaxListedValueBytes = 256;
 constexpr Duration kDefaultTtl = std::chrono::seconds(15);
 
 SessionSpec parseSpec(const JsonBody& body) {
@@ -89,7 +91,18 @@ std::string parseLockName(const std::string& after) {
   refuseRequest("after must be the next_after of a response, such as values/jobs/backup");
 }
 
-Response locksResponse(const ClusterState& state, const std::string& after, std::uint64_t limit) {
+// Writes the size of a locked key's value, and the value if it is a short text, as in an election.
+template <class Value>
+void writeLockedValue(JsonText& json, const Value* value) {
+  if (value == nullptr) return;
+  const std::string_view bytes = value->bytes;
+  json.field("size", bytes.size());
+  if (bytes.size() <= kMaxListedValueBytes && isUtf8(bytes)) json.field("value", bytes);
+}
+
+Response locksResponse(const ClusterState& state, std::string_view by, const std::string& after,
+                       std::uint64_t limit) {
+  const std::vector<AccessRule>& rules = permissionsOf(by, state);
   JsonText json;
   json.beginObject().key("locks").beginArray();
   std::string last;
@@ -101,9 +114,14 @@ Response locksResponse(const ClusterState& state, const std::string& after, std:
         .field("key", lock.key)
         .field("space", toString(lock.space))
         .field("session", lock.session);
-    json.field("name", session != nullptr ? session->spec.name : "")
-        .field("index", lock.index.value)
-        .endObject();
+    json.field("name", session != nullptr ? session->spec.name : "").field("index", lock.index.value);
+    if (permits(rules, {AccessArea::Values, AccessRight::Read, lock.key})) {
+      if (lock.space == LockSpace::Values)
+        writeLockedValue(json, state.findValue(lock.key));
+      else
+        writeLockedValue(json, state.consulValues.find(lock.key));
+    }
+    json.endObject();
     last = std::string(toString(lock.space)) + '/' + lock.key;
   }
   json.endArray().flag("has_more", static_cast<bool>(entry));
@@ -197,9 +215,8 @@ void SessionsHandler::listLocks(Call& call) const {
   listFromState(
       api_, call, query,
       [limit](const ClusterState& state) { return limit > kMaxInlineEntries && isLargeMap(state.locks); },
-      [after = parseLockName(query.text("after").value_or("")), limit](const ClusterState& state) {
-        return locksResponse(state, after, limit);
-      });
+      [by = std::string(call.by), after = parseLockName(query.text("after").value_or("")),
+       limit](const ClusterState& state) { return locksResponse(state, by, after, limit); });
 }
 
 void SessionsHandler::resumeLocks(Call& call) const {

@@ -1,4 +1,4 @@
-// GET /v1/groups; GET, PUT, DELETE /v1/groups/{group}; a group's loads and pins; POST …/resume.
+// GET /v1/groups; GET, PUT, DELETE /v1/groups/{group}; a group's loads, pins and drains; POST …/resume.
 #include <map>
 #include <mutex>
 
@@ -179,6 +179,7 @@ class GroupsHandler {
   void list(Call& call) const;
   void show(Call& call);
   void showLoads(Call& call) const;
+  void showDrained(Call& call) const;
   void set(Call& call) const;
   void remove(Call& call) const;
   void pin(Call& call) const;
@@ -198,6 +199,7 @@ void GroupsHandler::addTo(Router& router) {
               offloadLargeBodies(api_, [this](Call& call) { set(call); })});
   router.add({Method::del, group, writes, 0, [this](Call& call) { remove(call); }});
   router.add({Method::get, group + "/load", reads, 0, [this](Call& call) { showLoads(call); }});
+  router.add({Method::get, group + "/drained", reads, 0, [this](Call& call) { showDrained(call); }});
   router.add({Method::post, group + "/resume", writes, 0,
               [this](Call& call) { change(call, ResumeGrants{call.path[0]}); }});
   router.add({Method::put, pinned, writes, kMaxPinBody, [this](Call& call) { pin(call); }});
@@ -242,6 +244,19 @@ void GroupsHandler::showLoads(Call& call) const {
         });
       });
   facade::groupLoads(api_, call.path[0], clusterDeadline(), std::move(done));
+}
+
+// The changes of a map omit these IDs, because up to 1,000 of them would burden every router.
+void GroupsHandler::showDrained(Call& call) const {
+  const Query query(call.request.query, {"consistency"});
+  answerFromState(api_, call, query, [name = call.path[0]](const ClusterState& state) {
+    JsonText json;
+    json.beginObject().key("drained_ids").beginArray();
+    for (const std::string& id : requireGroup(state, name).drainedIds) json.string(id);
+    Response response = jsonResponse(json.endArray().endObject().take());
+    response.position = positionOf(state);
+    return response;
+  });
 }
 
 void GroupsHandler::set(Call& call) const {

@@ -42,7 +42,10 @@ class ClientLimitsStory : public testing::Test {
       return 0;
     } catch (const RequestError& refused) {
       EXPECT_EQ(refused.error().code, ErrorCode::tooManyRequests);
-      return refused.error().retryAfter.count();
+      const std::int64_t seconds = refused.error().retryAfter.count();
+      const std::string& message = refused.error().message;
+      EXPECT_EQ(message.contains("logins"), message.ends_with("wait " + std::to_string(seconds) + " s"));
+      return seconds;
     }
   }
 

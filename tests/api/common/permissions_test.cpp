@@ -68,6 +68,19 @@ TEST_F(LimitedTokens, HoldALockWithOnlyThePermissionForItsKey) {
   EXPECT_EQ(get(path, cron_).status, 404);
 }
 
+TEST_F(LimitedTokens, SeeTheValuesOfOnlyThoseLocksWhoseKeysTheyMayRead) {
+  const std::string acquire = "?acquire=" + newSession(all_);
+  ASSERT_EQ(put("/v1/kv/billing" + acquire, "secret", all_).status, 200);
+  ASSERT_EQ(put("/v1/kv/jobs/binary" + acquire, "\xff", all_).status, 200);
+  ASSERT_EQ(put("/v1/kv/jobs/leader" + acquire, "10.0.0.7:80", all_).status, 200);
+  ASSERT_EQ(put("/v1/kv/jobs/long" + acquire, std::string(257, 'x'), all_).status, 200);
+  const std::string viewer = tokenHeader(cluster_, "viewer", {"services=read", "values:jobs/=read"});
+  std::vector<std::string> seen;
+  for (const JsonBody& lock : JsonBody(get("/v1/locks", viewer).body).objects("locks"))
+    seen.push_back(lock.scalar("size").value_or("-") + " " + lock.text("value").value_or("-"));
+  EXPECT_THAT(seen, testing::ElementsAre("- -", "1 -", "11 10.0.0.7:80", "257 -"));
+}
+
 TEST_F(LimitedTokens, CannotUseASessionThatHoldsOnlyOtherKeys) {
   const std::string id = newSession(all_), path = "/v1/sessions/" + id;
   ASSERT_EQ(put("/v1/kv/billing?acquire=" + id, "", all_).status, 200);

@@ -53,6 +53,17 @@ TEST_F(GroupsApi, TellsAWorkerHowToCreateAMissingGroup) {
               HasSubstr("there is no group 'new'; to create it, set the number of partitions"));
 }
 
+TEST_F(GroupsApi, ListsADrainedWorkerThatHasExitedUntilItIsUndrained) {
+  ASSERT_EQ(put("/v1/groups/mail", R"({"grace":"0s"})").status, 200);
+  ASSERT_EQ(post(std::string(kAnn) + "/drain").status, 200);
+  ASSERT_EQ(request("DELETE", std::string(kAnn) + "?run=1").status, 200);
+  EXPECT_EQ(get("/v1/groups/mail/drained").body, R"({"drained_ids":["ann"]})");
+  ASSERT_EQ(post(std::string(kAnn) + "/undrain").status, 200);
+  EXPECT_EQ(get("/v1/groups/mail/drained?consistency=local").body, R"({"drained_ids":[]})");
+  EXPECT_EQ(get("/v1/groups/none/drained").status, 404);
+  EXPECT_EQ(get("/v1/groups/none/drained?consistency=local").status, 404);
+}
+
 TEST_F(GroupsApi, LimitsJoinsAndRedefinitionsButNoRenewals) {
   access_->limits.setMaxWritesPerSecond(1);
   std::set<int> joins, redefinitions;
