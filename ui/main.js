@@ -12,7 +12,7 @@ import { printable } from './lib/words.js';
 import { empty, heading, link } from './parts/basics.js';
 import { dialog, dismiss, showDialog } from './parts/dialog.js';
 import { focusContent, mayOpen, revealTab, shell } from './parts/shell.js';
-import { protectedNotice, signInForm } from './parts/sign_in.js';
+import { accessNotice, signInForm } from './parts/sign_in.js';
 import { events } from './views/events.js';
 import { groups } from './views/groups.js';
 import { locks } from './views/locks.js';
@@ -45,17 +45,15 @@ function content(view, path) {
 
 function draw() {
   const contact = self();
-  const closed = contact.error?.status === 401;
+  const closed = (!contact.data || contact.error?.status === 401) && contact.error;
   const { path } = route();
   const [name = [...views].find(([, view]) => mayOpen(view))?.[0] ?? '', ...below] = path;
   const view = views.get(name);
   const place = closed ? 'sign-in' : contact.data && `/${path.join('/')}`;
   if (place && place !== lastPlace) dismiss();
 
-  const notice = isRestricted() && protectedNotice();
-  if (closed) render(root, [signInForm(), dialog()]);
-  else if (contact.data) render(root, [shell(views, name, contact, h('div.stack', { key: place }, notice, content(view, below))), dialog()]);
-  else render(root, [contact.error && shell(views, name, contact, heading('No contact')), dialog()]);
+  const page = closed ? signInForm(closed) : contact.data && shell(views, name, contact, h('div.stack', { key: place }, accessNotice(), content(view, below)));
+  render(root, [page, dialog()]);
   document.title = printable([closed ? 'Sign in' : (below.at(-1) ?? view?.title), status().data?.cluster.name, 'ClusterKit'].filter(Boolean).join(' · '));
   endFrame();
   showDialog();

@@ -1,5 +1,7 @@
 // Who uses the page, and what the node allows them. The node decides; this only keeps the page from offering what would be refused.
 import { hasToken, onUnauthorized, setToken } from './api.js';
+import { drafts } from './drafts.js';
+import { go } from './route.js';
 import { forgetAll, read } from './store.js';
 
 /** @type {{ area: string, prefix: string, writes: boolean }[]} */
@@ -37,18 +39,26 @@ export const isRestricted = () => restricted;
 /** Why the last token was dropped. */
 export const lastRefusal = () => refusal;
 
-/** @param {string} token empty signs out */
+/** @param {string} token */
 export function signIn(token) {
   const valid = /^[!-~]*$/.test(token);
   refusal = valid ? '' : 'a token has only ASCII letters, digits and punctuation';
+  rules = [];
   setToken(valid ? token : '');
   forgetAll();
 }
 
+/** Leaves the next user neither a draft nor its name. */
+export function signOut() {
+  drafts.clear();
+  go('/');
+  signIn('');
+}
+
 // A refused token is not sent again: the node counts failed logins.
 onUnauthorized((why) => {
+  if (why.status === 429 && rules.length) return; // The token has worked, and others may share the address.
   const hadToken = hasToken();
   if (hadToken || rules.length) signIn('');
-  rules = [];
   if (hadToken) refusal = why.message;
 });

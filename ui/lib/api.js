@@ -39,6 +39,10 @@ const undecided = new Map();
 let token = stored('sessionStorage', TOKEN);
 /** @type {(why: Failure) => void} */
 let refused = () => {};
+let cutOffUntil = 0;
+
+/** The latest local read came from a node without a leader. */
+export const isCutOff = () => Date.now() < cutOffUntil;
 
 export const hasToken = () => token !== '';
 
@@ -47,7 +51,7 @@ export function setToken(text) {
   token = stored('sessionStorage', TOKEN, text);
 }
 
-/** @param {typeof refused} handler hears of each 401 */
+/** @param {typeof refused} handler hears of each refused login */
 export function onUnauthorized(handler) {
   refused = handler;
 }
@@ -98,11 +102,13 @@ async function send(target, { method = 'GET', json, body, key, etag, signal, tim
   }
   const reached = response.headers.get('X-ClusterKit-Index');
   if (reached && reached !== '0' && (response.ok || response.status === 409)) seenIndex = reached;
+  const age = target.includes('consistency=local') && response.headers.get('X-ClusterKit-Age-Ms');
+  if (age) cutOffUntil = Number(age) <= 5000 ? 0 : Date.now() + 5000;
   if (response.ok) cluster ||= response.headers.get('X-ClusterKit-Cluster') ?? '';
   if (response.ok || response.status === 304) return { status: response.status, headers: response.headers, bytes };
   const error = errorOf(response, bytes);
   if (error.code === 'wrong_cluster' && cluster) error.message = 'This node now belongs to another cluster. Reload to see that one';
-  if (error.status === 401 && shown === token) refused(error);
+  if ((error.status === 401 || (error.code === 'too_many_requests' && method === 'GET')) && shown === token) refused(error);
   throw error;
 }
 

@@ -1,5 +1,6 @@
 // Reads values, and lists their keys as folders.
 import { call, failureOf, path, request } from './api.js';
+import { lineEndsOf } from './drafts.js';
 import { param, queryOf } from './route.js';
 import { use } from './store.js';
 
@@ -39,8 +40,7 @@ export function listing(prefix, from, space) {
 function textOf(bytes) {
   try {
     const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-    const mixed = /\r(?!\n)/.test(text) || (text.includes('\r') && /(?<!\r)\n/.test(text));
-    return mixed || text.includes('\0') ? undefined : text;
+    return ['CR', 'mixed'].includes(lineEndsOf(text)) || text.includes('\0') ? undefined : text;
   } catch {
     return undefined;
   }

@@ -27,21 +27,27 @@ export function span(ms) {
   return seconds < 48 * 3600 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86400)} days`;
 }
 
+/** @param {string} character */
+function escaped(character) {
+  const hex = character.charCodeAt(0).toString(16);
+  return character < '\x80' ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`;
+}
+
 /**
  * Escapes control characters and bidirectional overrides as the CLI does, so that a name cannot pass for another one.
  * @param {string} text @param {boolean} [multiline] keeps line ends and tabs
  */
-export const printable = (text, multiline = false) => text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, (character) => {
-  if (multiline && '\r\n\t'.includes(character)) return character;
-  const hex = character.charCodeAt(0).toString(16);
-  return character < '\x80' ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`;
-});
+export const printable = (text, multiline = false) =>
+  text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, (character) => (multiline && '\r\n\t'.includes(character) ? character : escaped(character)));
+
+/** Escapes all spaces but a single plain one between words. @param {string} name */
+export const distinct = (name) => name.replace(/(?<![^ ]) | (?![^ ])|[^\S ]|[\xad\u200b\u2060]/g, escaped);
 
 /** @param {string} word of the API: 'under_replicated' */
 export const spoken = (word) => word.replaceAll('_', ' ');
 
 // The node's messages begin in lower case, and many with a name, which has to stay as it is.
-const NO_NAME = /^(an?|all|another|authentication|does|each|expected|group|in|its?|no|node|only|sink|some|the|there|this|token) /;
+const NO_NAME = /^(an?|all|another|authentication|does|each|expected|group|in|its?|no|node|only|sink|some|the|there|this|token|too) /;
 
 /** @param {string} text */
 export const sentence = (text) => text.replace(NO_NAME, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[^.!?]$/, '$&.');

@@ -5,16 +5,16 @@ import { numberFor, wholeList } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { groupMap } from '../lib/maps.js';
 import { read } from '../lib/store.js';
-import { count, exactly, number, rounded } from '../lib/words.js';
+import { count, distinct, exactly, number, rounded } from '../lib/words.js';
 import { badge, bar, button, card, code, empty, faint, heading, link, shown, urgency } from '../parts/basics.js';
 import { ask } from '../parts/dialog.js';
 import { explanation } from '../parts/explain.js';
 import { filter, shownList, table } from '../parts/table.js';
 
 const CONTROLS = {
-  drain: ['Drain', 'Its partitions go to the other workers, if there are any. It gets none until you undrain it.', 'is being drained'],
-  undrain: ['Undrain', 'It gets its share of the partitions again.', 'takes partitions again'],
-  evict: ['Evict', 'Its lease is not renewed, and its partitions move when the lease expires. A process that still runs then joins again.', 'is evicted'],
+  drain: ['Drain', 'Its partitions go to the other workers, if there are any. It gets none until you undrain it, even after a restart.', 'is being drained'],
+  undrain: ['Undrain', 'It gets its share of the partitions again, whenever it runs.', 'is no longer drained'],
+  evict: ['Evict', 'Its lease is not renewed, and its partitions move once the lease has expired. A process that still runs then joins again.', 'is evicted'],
 };
 
 /** @param {string} group @param {string} worker @param {keyof typeof CONTROLS} action */
@@ -49,10 +49,7 @@ function list() {
       none: empty('No groups', 'The first worker creates one: ', code('clusterkit work mail --partitions 8 -- COMMAND')),
       columns: [
         { title: 'Group', cell: (group) => link(['groups', group.name]), sort: (group) => group.name },
-        {
-          title: 'State', sort: (group) => -group.without_worker,
-          cell: groupBadge,
-        },
+        { title: 'State', cell: groupBadge, sort: (group) => -group.without_worker },
         { title: 'Spread by', cell: (group) => faint(group.by_load ? 'load' : 'count'), style: 'wide' },
         { title: 'Workers', cell: (group) => number(group.worker_count), sort: (group) => group.worker_count, style: 'number' },
         {
@@ -73,26 +70,31 @@ const highest = (loads) => Object.values(loads ?? {}).reduce((a, b) => Math.max(
 
 /** @param {GroupMap} group @param {Loads} [loads] */
 function workerTable({ name, workers }, loads) {
+  const ids = new Set(read(path`v1/groups/${name}/drained?consistency=local`).data?.drained_ids);
+  for (const { id } of workers) ids.delete(id);
+  const exited = [...ids].map((id) => /** @type {GroupWorker} */ ({ id, status: 'exited', drained: true, grants: 0 }));
   const most = highest(loads?.workers);
   const load = (/** @type {GroupWorker} */ worker) => numberFor(loads?.workers, worker.id);
   const stateOf = (/** @type {GroupWorker} */ worker) => (worker.drained && worker.status === 'active' ? 'drained' : worker.status);
   return table({
-    label: 'Workers', rows: workers, key: (worker) => worker.id, order: 'Worker', scope: 'workers-', size: 20,
+    label: 'Workers', rows: [...workers, ...exited], key: (worker) => worker.id, text: () => '', order: 'Worker', scope: 'workers-', size: 20,
     none: empty('No worker runs', 'Start one: ', code(`clusterkit work ${name} -- COMMAND`)),
     columns: [
-      { title: 'Worker', cell: (worker) => link(['groups', name], worker.id, { q: exactly(worker.id) }), sort: (worker) => worker.id },
+      { title: 'Worker', cell: (worker) => link(['groups', name], worker.id, { q: exactly(worker.id) }), sort: (worker) => worker.id, style: 'grow' },
       {
         title: 'State', sort: (worker) => urgency(stateOf(worker)),
-        cell: (worker) => [badge(stateOf(worker)), worker.unconfirmed && badge('unconfirmed', 'warn'), worker.held_back && badge(`held back: ${worker.held_back}`, 'warn')],
+        cell: (worker) => [badge(stateOf(worker)), worker.drained && worker.status !== 'active' && h('p', {}, badge('drained')),
+          worker.unconfirmed && badge('unconfirmed', 'warn'), worker.held_back && badge(`held back: ${worker.held_back}`, 'warn')],
       },
       { title: 'Address', cell: (worker) => [worker.address && code(worker.address), ' ', faint(worker.zone)], style: 'wide' },
       { title: 'Weight', cell: (worker) => worker.weight, style: 'number wide' },
       { title: 'Holds', cell: (worker) => number(worker.grants) + (worker.max_partitions ? ` of ${number(worker.max_partitions)}` : ''),
         sort: (worker) => worker.grants, style: 'number' },
-      { title: 'Load', cell: (worker) => loadCell(load(worker), most), sort: (worker) => load(worker) ?? -1, style: 'grow' },
+      { title: 'Load', cell: (worker) => loadCell(load(worker), most), sort: (worker) => load(worker) ?? -1, style: 'wide' },
       {
         title: 'Actions', style: 'buttons',
-        cell: ({ id, drained, status }) => may('groups', 'write', name) && [control(name, id, drained ? 'undrain' : 'drain'), status !== 'evicted' && control(name, id, 'evict')],
+        cell: ({ id, drained, status }) => may('groups', 'write', name)
+          && [control(name, id, drained ? 'undrain' : 'drain'), !/evicted|exited/.test(status) && control(name, id, 'evict')],
       },
     ],
   });
@@ -106,9 +108,9 @@ function grantTable(group, loads) {
   const load = (/** @type {Grant} */ grant) => numberFor(loads?.partitions, grant.partition);
   return table({
     label: 'Partitions of the group', rows: partitions, key: (grant) => grant.partition, order: 'State', none: empty('The group has no tasks'),
-    text: (grant) => `${grant.partition} ${grant.state} ${grant.worker}${grant.failing ? ' failing' : ''}`,
+    text: (grant) => grant.partition,
     columns: [
-      { title: 'Partition', cell: (grant) => link(['groups', name, grant.partition]), sort: (grant) => grant.partition },
+      { title: 'Partition', cell: (grant) => link(['groups', name, grant.partition], distinct(grant.partition)), sort: (grant) => grant.partition },
       { title: 'State', cell: (grant) => grantState(grant, idle), sort: (grant) => urgency(grant.failing ? 'failed' : grant.state) },
       {
         title: 'Worker', sort: (grant) => grant.worker,
@@ -131,13 +133,13 @@ function one(name) {
     group.splitting_from !== undefined && ` Splitting from ${count(group.splitting_from, 'partition')}: the new ones move once all workers have confirmed the count.`,
   ];
   return [
-    heading(name, { above: [link(['groups'], 'Groups')], beside: group && groupBadge(group), below }),
-    shown(found, (map) => [card('Workers', workerTable(map, loads)), card('Partitions', grantTable(map, loads), filter('Filter partitions'))]),
+    heading(name, { above: [link(['groups'], 'Groups')], beside: group && groupBadge(group), below }, filter('Filter workers and partitions')),
+    shown(found, (map) => [card('Workers', workerTable(map, loads)), card('Partitions', grantTable(map, loads))]),
   ];
 }
 
 /** @param {string} group @param {string} partition */
-const grant = (group, partition) => [heading(partition, { above: [link(['groups'], 'Groups'), link(['groups', group])] }), explanation({ group, partition })];
+const grant = (group, partition) => [heading(distinct(partition), { above: [link(['groups'], 'Groups'), link(['groups', group])] }), explanation({ group, partition })];
 
 /** @type {View} */
 export const groups = {

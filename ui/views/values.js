@@ -1,9 +1,9 @@
 // The keys as folders.
 import { may, readable } from '../lib/access.js';
-import { h, submitted } from '../lib/dom.js';
-import { go, href, hrefWith, param } from '../lib/route.js';
+import { h, submitted, typed } from '../lib/dom.js';
+import { amend, go, href, hrefWith, param } from '../lib/route.js';
 import { keySpace, listing } from '../lib/values.js';
-import { size } from '../lib/words.js';
+import { distinct, size } from '../lib/words.js';
 import { empty, faint, heading, link, shown } from '../parts/basics.js';
 import { icon } from '../parts/icons.js';
 import { filter, pageLink, table } from '../parts/table.js';
@@ -24,8 +24,8 @@ const keyTable = (rows, folder) => table({
     {
       title: 'Key', style: 'fills',
       cell: ({ name, entry }) => (entry
-        ? link(['values', name], [icon('file'), name.slice(folder.length) || name], { space: keySpace() })
-        : link(['values'], [icon('folder'), name.slice(folder.length)], { prefix: name, space: keySpace() })),
+        ? link(['values', name], [icon('file'), distinct(name.slice(folder.length) || name)], { space: keySpace() })
+        : link(['values'], [icon('folder'), distinct(name.slice(folder.length))], { prefix: name, space: keySpace() })),
     },
     { title: 'TTL', cell: ({ entry }) => faint(entry?.ttl), style: 'number wide' },
     { title: 'Size', cell: ({ entry }) => entry && size(entry.size), style: 'number' },
@@ -50,11 +50,14 @@ function browse() {
   const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
   const above = foldersAbove(folder.slice(0, -1));
   return [
-    heading(folder ? folder.slice(folder.lastIndexOf('/', folder.length - 2) + 1) : 'Keys',
+    heading(folder ? distinct(folder.slice(folder.lastIndexOf('/', folder.length - 2) + 1)) : 'Keys',
       folder ? { above } : { below: SPACES[keySpace()].about }, filter('Filter by prefix', 'prefix')),
     !folder && spaceTabs(),
     !keySpace() && may('values', 'write', prefix) && h('form.row', { onsubmit: submitted((field) => go(href(['values', folder + field('name')]))) },
-      h('input', { name: 'name', required: true, 'aria-label': 'Name of a new key', placeholder: 'Name of a new key', autocapitalize: 'off' }),
+      h('input', {
+        name: 'name', required: true, 'aria-label': 'Name of a new key', placeholder: 'Name of a new key', autocapitalize: 'off',
+        value: param('name'), oninput: (/** @type {Event} */ event) => amend({ name: typed(event) }),
+      }),
       h('button', {}, 'New key')),
     h('div.card', {}, keys(prefix, folder)),
   ];
