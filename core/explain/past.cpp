@@ -1,9 +1,12 @@
 #include "explain/past.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <variant>
+#include <vector>
 
 #include "cluster/codec/event_codec.hpp"
+#include "cluster/quota/older_events.hpp"
 #include "explain/sentences.hpp"
 
 namespace clusterkit::explain {
@@ -11,17 +14,33 @@ namespace {
 
 constexpr std::size_t kMaxEventsRead = 2000;
 
+// Returns the records of the newest retained events of a type, the newest first.
+std::vector<std::string_view> newestRecords(const ClusterState& state, std::size_t type) {
+  std::vector<std::string_view> records, older;
+  for (std::size_t back = 0; back < state.events.size() && records.size() < kMaxEventsRead; ++back) {
+    const EventSeq seq(state.events.newest().value - back);
+    if (state.events.typeOf(seq) == type) records.push_back(state.events.recordOf(seq));
+  }
+  if (records.size() == kMaxEventsRead || !isRareEvent(type)) return records;
+  for (const auto& entry : state.olderEvents)
+    if (entry.value.type == type) older.push_back(entry.value.record);
+  records.append_range(older | std::views::reverse);
+  return records;
+}
+
+// Returns the first retained event whose number is at least `seq`.
+std::optional<ClusterEvent> firstEventFrom(const ClusterState& state, EventSeq seq) {
+  if (const auto older = state.olderEvents.from(BigEndianKey(seq))) return decodeEvent(older->value.record);
+  if (state.events.empty()) return std::nullopt;
+  return decodeEvent(state.events.recordOf(std::max(seq, state.events.oldest())));
+}
+
 // Searches from the newest event back. `decide` returns true for the wanted event, false to continue, and
 // nothing to give up.
 template <class Event>
 std::optional<WallTime> timeOfNewest(const ClusterState& state, const auto& decide) {
-  const std::size_t type = EventBody(Event{}).index();
-  std::size_t read = 0;
-  for (std::size_t back = 0; back < state.events.size() && read < kMaxEventsRead; ++back) {
-    const EventSeq seq(state.events.newest().value - back);
-    if (state.events.typeOf(seq) != type) continue;
-    ++read;
-    const ClusterEvent event = decodeEvent(state.events.recordOf(seq));
+  for (const std::string_view record : newestRecords(state, EventBody(Event{}).index())) {
+    const ClusterEvent event = decodeEvent(record);
     const std::optional<bool> wanted = decide(std::get<Event>(event.body));
     if (!wanted) break;
     if (*wanted) return event.stamp;
@@ -45,13 +64,13 @@ std::string removalInWords(const PastOwners& change, const PastOwners* before) {
 }  // namespace
 
 std::optional<WallTime> timeOfEntry(const ClusterState& state, LogIndex index) {
-  std::uint64_t low = state.oldestEvent().value, high = state.nextEvent.value;
+  std::uint64_t low = oldestRareEvent(state).value, high = state.nextEvent.value;
   while (low < high) {
     const std::uint64_t middle = low + (high - low) / 2;
-    const ClusterEvent event = decodeEvent(state.events.recordOf(EventSeq(middle)));
-    if (event.index == index) return event.stamp;
-    if (event.index < index)
-      low = middle + 1;
+    const std::optional<ClusterEvent> event = firstEventFrom(state, EventSeq(middle));
+    if (event && event->index == index) return event->stamp;
+    if (event && event->index < index)
+      low = event->seq.value + 1;
     else
       high = middle;
   }

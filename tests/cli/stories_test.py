@@ -170,6 +170,35 @@ class Output(Story):
         watching.until(r"\x1b\[H(.*\n)*(k18){32}\.\.\.\x1b\[K\r\nand 11 more lines")
 
 
+class History(Story):
+    def test_has_a_failure_that_writes_have_pushed_out_and_says_where_it_begins(self) -> None:
+        first, second = (self.add_node({"events.retain": "100"}) for _ in range(2))
+        self.assertEqual(self.piped("events").error, b"")
+        second.kill()
+        eventually(lambda: "node_leave" in self.done("events node_leave"))
+        puts = [{"put": f"k{number}", "value": "v"} for number in range(100)]
+        eventually(lambda: ask(first.address, "POST", "/v1/kv", {"then": puts})[0] == 200)
+
+        def listed(types: str) -> tuple[list[str], str]:
+            result = self.piped(f"--json events {types}")
+            self.assertEqual(result.code, 0, result)
+            events = [json.loads(line) for line in result.out.splitlines()]
+            numbers = [event["seq"] for event in events]
+            self.assertEqual(numbers, sorted(set(numbers)))
+            return [event["type"] for event in events], result.error.decode()
+
+        for types in ("", "node_leave,value_change"):
+            found, note = listed(types)
+            self.assertEqual(found.count("node_leave"), 1)
+            self.assertIn("value_change", found)
+            self.assertRegex(note, r"begins with event \d\d+ at .*; before that, it has only .* from event 1 at")
+        found, note = listed("node_leave")
+        self.assertEqual(found, ["node_leave"])
+        found, note = listed("value_change")
+        self.assertEqual(set(found), {"value_change"})
+        self.assertRegex(note, r"begins with event \d\d+ at \S+\n$")
+
+
 class Addresses(Story):
     def test_go_on_to_the_next_node_and_send_a_write_once(self) -> None:
         node, dead = self.add_node(), f"127.0.0.1:{free_port()}"

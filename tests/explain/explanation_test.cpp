@@ -2,6 +2,7 @@
 #include "base/cluster_generation.hpp"
 #include "cluster/apply/restored_state.hpp"
 #include "controller/planning/plan_cache.hpp"
+#include "explain/past.hpp"
 #include "explain/simulation.hpp"
 #include "explain/situation_fixture.hpp"
 
@@ -189,6 +190,19 @@ TEST(Explain, NamesPinsZonesDrainsAndTooFewNodes) {
   sim.run(seconds(5));
   EXPECT_THAT(why(sim, partition),
               HasSubstr("goes to node-2 for its pin when that node may own partitions again"));
+}
+
+TEST(Explain, KnowsWhenAnOperatorActedAfterWritesHaveFilledTheHistory) {
+  ClusterSim sim(newestOptions(), 4);
+  const PartitionId partition = firstLedBy(sim, 1);
+  sim.apply(PinPrimary{partition, "node-1"});
+  const WallTime pinned = sim.nowPair().wall;
+  sim.run(seconds(1));
+  sim.apply(DrainNode{MemberId(2)});
+  const WallTime drained = sim.nowPair().wall;
+  for (std::uint32_t i = 0; i < sim.state().facts->eventsRetain; ++i) sim.apply(SetValue{"k", "v", {}});
+  EXPECT_EQ(explainNode(situationIn(sim), sim.node(2)).since, drained);
+  EXPECT_EQ(explain::timeOfEntry(sim.state(), sim.state().findPin(partition)->pinnedAt), pinned);
 }
 
 TEST(Explain, SaysWhatIsNotKnown) {

@@ -179,6 +179,8 @@ template <>
 struct RecordIn<EventWindow> {
   using Type = EventWindow;
 };
+template <>
+struct RecordIn<PersistentMap<OlderEvent>> : RecordIn<EventWindow> {};
 
 TEST_F(Schema, SaysWhatSnapshotsHold) {
   Comparison record(message("SnapshotRecord"));

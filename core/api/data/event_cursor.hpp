@@ -21,9 +21,12 @@ class EventTypes {
   // `type`: its place in eventTypes().
   bool contains(std::size_t type) const { return bits_ == 0 || (bits_ >> type & 1) != 0; }
   bool all() const { return bits_ == 0; }
+  // Returns the number from which on `state` has every event of these types.
+  EventSeq oldestIn(const ClusterState& state) const;
 
  private:
   std::uint32_t bits_ = 0;
+  bool onlyRare_ = false;
 };
 
 class EventCursor {

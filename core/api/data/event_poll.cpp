@@ -3,11 +3,48 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/stalled_node.hpp"
 #include "base/json_text.hpp"
+#include "cluster/codec/event_codec.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "cluster/quota/older_events.hpp"
 
 namespace clusterkit::http {
 namespace {
 
 constexpr std::size_t kAnswerBytes = 256 * 1024;  // of events; one that is larger goes alone
+
+// `more` has further fields, each after a comma.
+Response page(const ClusterState& state, const EventCursor& cursor, const std::vector<Bytes>& lines,
+              const std::string& more = "") {
+  std::string body = "{\"events\":[";
+  for (const Bytes& line : lines) {
+    if (body.back() == '}') body += ',';
+    body += *line;
+  }
+  body += "],\"last_seq\":" + std::to_string(cursor.last().value);
+  body += ",\"oldest_seq\":" + std::to_string(cursor.types().oldestIn(state).value) + more + "}";
+  Response response = jsonResponse(std::move(body));
+  response.with("Vary", "Accept");
+  response.position = positionOf(state);
+  return response;
+}
+
+std::string historyJson(const ClusterState& state) {
+  JsonText json;
+  const auto beginAt = [&](EventSeq seq) {
+    json.beginObject().field("seq", seq.value);
+    json.field("timestamp", rfc3339(findRetainedEvent(state, seq)->stamp));
+  };
+  beginAt(state.oldestEvent());
+  if (!state.olderEvents.empty()) {
+    json.key("older");
+    beginAt(oldestRareEvent(state));
+    json.key("types").beginArray();
+    for (std::size_t type = 0; type < eventTypes().size(); ++type)
+      if (isRareEvent(type)) json.string(eventTypes()[type]);
+    json.endArray().endObject();
+  }
+  return json.endObject().take();
+}
 
 }  // namespace
 
@@ -21,35 +58,25 @@ std::optional<Response> EventPoll::look() {
     bytes += lines.back()->size();
     return lines.size() < limit_ && bytes < kAnswerBytes;
   });
-  if (stop == EventCursor::Stop::Missing) return historyCut(*state, cursor_.last());
+  if (stop == EventCursor::Stop::Missing) return historyCut(*state, cursor_);
   // Many events that nobody wants to hear are an answer too: the client goes on behind them.
-  if (!lines.empty() || stop != EventCursor::Stop::AtEnd) return answer(*state, lines);
+  if (!lines.empty() || stop != EventCursor::Stop::AtEnd) return page(*state, cursor_, lines);
   if (onStall_ == OnStall::Fail) requireNotStalled(api_);
   return std::nullopt;
 }
 
 Response EventPoll::giveUp() {
   if (onStall_ == OnStall::Fail) requireNotStalled(api_);
-  return answer(*api_.reader.state(), {});
+  return page(*api_.reader.state(), cursor_, {});
 }
 
-Response EventPoll::answer(const ClusterState& state, const std::vector<Bytes>& lines) const {
-  std::string body = "{\"events\":[";
-  for (const Bytes& line : lines) {
-    if (body.back() == '}') body += ',';
-    body += *line;
-  }
-  body += "],\"last_seq\":" + std::to_string(cursor_.last().value);
-  body += ",\"oldest_seq\":" + std::to_string(state.oldestEvent().value) + "}";
-  Response response = jsonResponse(std::move(body));
-  response.with("Vary", "Accept");
-  response.position = positionOf(state);
-  return response;
+Response historyBounds(const ClusterState& state, const EventCursor& cursor) {
+  return page(state, cursor, {}, state.events.empty() ? "" : ",\"history\":" + historyJson(state));
 }
 
-Response historyCut(const ClusterState& state, EventSeq last) {
-  const std::string oldest = std::to_string(state.oldestEvent().value);
-  Error error{ErrorCode::gone, "the events after " + std::to_string(last.value) +
+Response historyCut(const ClusterState& state, const EventCursor& cursor) {
+  const std::string oldest = std::to_string(cursor.types().oldestIn(state).value);
+  Error error{ErrorCode::gone, "the events after " + std::to_string(cursor.last().value) +
                                    " are no longer retained; the oldest one is " + oldest};
   error.name = "history_cut";
   Response response = errorResponse(error);

@@ -25,8 +25,6 @@ class EventPoll final : public LongPoll {
   Response giveUp() override;
 
  private:
-  Response answer(const ClusterState& state, const std::vector<Bytes>& lines) const;
-
   const Cluster& api_;
   EventCursor cursor_;
   const std::size_t limit_;
@@ -34,7 +32,10 @@ class EventPoll final : public LongPoll {
   const StreamAuthorization permit_;
 };
 
-// 410: what comes behind `last` is not in the history any more.
-Response historyCut(const ClusterState& state, EventSeq last);
+// Responds to a request without `since`: it has no events, and says where the history begins and ends.
+Response historyBounds(const ClusterState& state, const EventCursor& cursor);
+
+// Responds with 410, because the events after the cursor are no longer retained.
+Response historyCut(const ClusterState& state, const EventCursor& cursor);
 
 }  // namespace clusterkit::http

@@ -72,9 +72,8 @@ void EventsHandler::events(Call& call) {
     if (const auto last = lastEventId(call.request)) since = last;
     return stream(call, *state, {since ? EventSeq(*since) : newest, wanted});
   }
-  // Without a place to begin from, the answer is that place.
-  poll(call, *state, {since ? EventSeq(*since) : newest, wanted}, static_cast<std::size_t>(limit),
-       since ? wait : Duration());
+  if (!since) return call.responder.respond(historyBounds(*state, {newest, wanted}));
+  poll(call, *state, {EventSeq(*since), wanted}, static_cast<std::size_t>(limit), wait);
 }
 
 // A request that does not wait only reads the history, which a stalled node can serve, too.
@@ -87,8 +86,8 @@ void EventsHandler::poll(Call& call, const ClusterState& state, EventCursor curs
 }
 
 void EventsHandler::stream(Call& call, const ClusterState& state, EventCursor cursor) {
-  const bool cut = cursor.last().value + 1 < state.oldestEvent().value;
-  if (cut && cursor.last() < state.nextEvent) return call.responder.respond(historyCut(state, cursor.last()));
+  const bool cut = cursor.last().value + 1 < cursor.types().oldestIn(state).value;
+  if (cut && cursor.last() < state.nextEvent) return call.responder.respond(historyCut(state, cursor));
   Response head;
   head.contentType = kEventStream;
   head.body = Body(EventStream::opening(cursor.last()));

@@ -12,6 +12,7 @@
 #include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/quota/event_retention.hpp"
+#include "cluster/quota/older_events.hpp"
 #include "cluster/quota/quotas.hpp"
 
 namespace clusterkit {
@@ -111,7 +112,7 @@ void storeEvents(ApplyStep& step, std::vector<std::shared_ptr<const ClusterEvent
     state.events.append(seq, event->body.index(), encodeEvent(*event));
     out.push_back(std::move(event));
   }
-  while (hasSurplusEvents(state) || state.events.weight() > room) state.events.dropOldest();
+  while (hasSurplusEvents(state) || state.events.weight() > room) dropOldestEvent(state);
 }
 
 }  // namespace

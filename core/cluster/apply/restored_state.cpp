@@ -41,7 +41,9 @@ ClusterState restoredState(ClusterState state, const NewLife& life) {
   const LogIndex index(std::max(state.appliedIndex, life.after).value + missed);
   const Term term(std::max(state.appliedTerm, life.above).value + 1);
   state.nextEvent.value += missed;
+  // Events may be missing after these, and a history has no gaps.
   state.events = EventWindow(state.facts->seed);
+  state.olderEvents = PersistentMap<OlderEvent>(state.facts->seed);
   StateBuilder builder(std::move(state));
   if (const Outcome outcome = builder.apply(index, term, recovery); !outcome.applied())
     throw NotRestorable(outcome.message);

@@ -5,6 +5,15 @@
 #include "cluster/codec/event_tables.hpp"
 
 namespace clusterkit {
+namespace {
+
+std::shared_ptr<const ClusterEvent> eventWithId(const ClusterState& state, std::string_view record) {
+  auto event = std::make_shared<ClusterEvent>(decodeEvent(record));
+  event->id = eventId(state.facts->idAt(event->seq), event->seq);
+  return event;
+}
+
+}  // namespace
 
 std::string encodeEvent(const ClusterEvent& event) {
   if (std::holds_alternative<Gap>(event.body))
@@ -23,10 +32,13 @@ ClusterEvent decodeEvent(std::string_view record) {
 }
 
 std::shared_ptr<const ClusterEvent> findEvent(const ClusterState& state, EventSeq seq) {
-  if (!state.events.contains(seq)) return nullptr;
-  auto event = std::make_shared<ClusterEvent>(decodeEvent(state.events.recordOf(seq)));
-  event->id = eventId(state.facts->idAt(seq), seq);
-  return event;
+  return state.events.contains(seq) ? eventWithId(state, state.events.recordOf(seq)) : nullptr;
+}
+
+std::shared_ptr<const ClusterEvent> findRetainedEvent(const ClusterState& state, EventSeq seq) {
+  if (state.events.contains(seq)) return findEvent(state, seq);
+  const OlderEvent* older = state.olderEvents.find(BigEndianKey(seq));
+  return older != nullptr ? eventWithId(state, older->record) : nullptr;
 }
 
 }  // namespace clusterkit

@@ -18,5 +18,7 @@ bool readEvent(std::string_view record, ClusterEvent& out);
 ClusterEvent decodeEvent(std::string_view record);
 // Read anew from its record; null when it is not kept.
 std::shared_ptr<const ClusterEvent> findEvent(const ClusterState& state, EventSeq seq);
+// Works like findEvent(), but also finds the rare events that have left the window.
+std::shared_ptr<const ClusterEvent> findRetainedEvent(const ClusterState& state, EventSeq seq);
 
 }  // namespace clusterkit

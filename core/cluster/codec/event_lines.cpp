@@ -25,7 +25,7 @@ EventLines::Line EventLines::line(const ClusterState& state, EventSeq seq) {
     const std::lock_guard lock(mutex_);
     if (Line known = remembered(seq)) return known;
   }
-  return line(*findEvent(state, seq));
+  return line(*findRetainedEvent(state, seq));
 }
 
 EventLines::Line EventLines::write(const ClusterEvent& event) {

@@ -8,6 +8,7 @@
 #include "cluster/codec/snapshot_format.hpp"
 #include "cluster/model/consul_values.hpp"
 #include "cluster/model/services.hpp"
+#include "cluster/quota/older_events.hpp"
 #include "cluster/values/kept_results.hpp"
 
 namespace clusterkit {
@@ -153,6 +154,12 @@ class SnapshotReader::Parser {
     if (!events.empty() && events.newest().value + 1 != event.seq.value) return false;
     events.append(event.seq, event.body.index(), encodeEvent(event));
     return true;
+  }
+
+  bool takeInto(PersistentMap<OlderEvent>&, std::string_view record) {
+    ClusterEvent event;
+    return readEvent(record, event) && event.seq < state_.oldestEvent() &&
+           keepAsOlderEvent(state_, event.seq, event.body.index(), encodeEvent(event));
   }
 
   // What must hold of an entry beside those before it, and the maps that follow from it.

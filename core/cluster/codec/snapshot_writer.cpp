@@ -45,6 +45,15 @@ auto recordsOf(const EventWindow& events) {
     return true;
   };
 }
+template <class Each>
+auto recordsOf(const PersistentMap<OlderEvent>& events) {
+  return [cursor = events.begin()](std::string& out) mutable {
+    if (!cursor) return false;
+    append(out, Each::field, std::string_view(cursor->value.record));
+    ++cursor;
+    return true;
+  };
+}
 
 SnapshotHeader headerOf(const ClusterState& state) {
   SnapshotHeader header;

@@ -83,6 +83,12 @@ struct RetiredKey {
   std::uint64_t sequence = 0;
 };
 
+// OlderEvent is an event that the state keeps after it has left the window; see quota/older_events.hpp.
+struct OlderEvent {
+  std::size_t type = 0;  // This is an index into eventTypes().
+  std::string record;
+};
+
 struct LeaderRecord {
   MemberId member;
   NodeId node;
@@ -163,6 +169,8 @@ struct ClusterState : StateHeader, GroupState {
   PersistentMap<std::uint64_t> retiredOrder;     // BigEndianKey(sequence) -> fingerprint
 
   EventWindow events;  // the last facts->eventsRetain
+  // The key is BigEndianKey(seq), and the weight is the size of the record. It is empty below level 8.
+  PersistentMap<OlderEvent> olderEvents;
 
   PersistentMap<SinkCursor> sinkCursors;  // by name, of the hook sinks that only the leader serves
 
@@ -286,7 +294,8 @@ using Collections =
                    Collection<28, &ClusterState::pins>, Collection<29, &ClusterState::queries>,
                    Collection<30, &ClusterState::userEvents>, Collection<31, &ClusterState::valueTtls>,
                    Collection<35, &ClusterState::ownerHistory>,
-                   Collection<36, &ClusterState::sourceAddresses>>;
+                   Collection<36, &ClusterState::sourceAddresses>,
+                   Collection<37, &ClusterState::olderEvents>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

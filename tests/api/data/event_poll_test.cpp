@@ -5,6 +5,7 @@
 #include "api/support/events_fixture.hpp"
 
 #include "cluster/codec/event_codec.hpp"
+#include "cluster/quota/older_events.hpp"
 
 namespace clusterkit::http::test {
 namespace {
@@ -22,6 +23,10 @@ class EventPolls : public EventsTest {
     EXPECT_TRUE(eventually([&] { return server_.stats().waiting > before; }));
     return client;
   }
+  std::string startAt(std::uint64_t seq) const {
+    return "\"seq\":" + std::to_string(seq) + ",\"timestamp\":\"" +
+           rfc3339(findRetainedEvent(*cluster_.state(), EventSeq(seq))->stamp) + "\"";
+  }
 };
 
 TEST_F(EventPolls, WhatIsThereIsAnsweredAtOnce) {
@@ -36,8 +41,8 @@ TEST_F(EventPolls, WhatIsThereIsAnsweredAtOnce) {
 TEST_F(EventPolls, SinceZeroIsFromTheBeginning) { EXPECT_EQ(get(path(0)).body, bodyOf(1, newest())); }
 
 TEST_F(EventPolls, WithoutSinceTheAnswerIsWhereToBegin) {
-  EXPECT_EQ(get("/v1/events").body,
-            "{\"events\":[],\"last_seq\":" + std::to_string(newest()) + ",\"oldest_seq\":1}");
+  EXPECT_EQ(get("/v1/events").body, "{\"events\":[],\"last_seq\":" + std::to_string(newest()) +
+                                        ",\"oldest_seq\":1,\"history\":{" + startAt(1) + "}}");
 }
 
 TEST_F(EventPolls, AnEventEndsTheWait) {
@@ -130,6 +135,53 @@ TEST_F(EventPolls, CutHistoryIsAnswered410WithTheOldestNumber) {
   EXPECT_THAT(response.body, HasSubstr("the oldest one is " + std::to_string(oldest())));
   EXPECT_EQ(get(path(oldest() - 1, "&limit=1")).body, bodyOf(oldest(), oldest()))
       << "the first that is whole";
+}
+
+TEST_F(EventPolls, RareTypesReachBackBeyondTheWindow) {
+  cluster_.upgrade();
+  writeValues(3);
+  cluster_.apply(AnnounceLeader{MemberId(2)});
+  const std::uint64_t first = newest();
+  const std::string old = lineOf(first);
+  forgetHistory();
+  cluster_.apply(AnnounceLeader{MemberId(1)});
+  const std::string rest = "],\"last_seq\":" + std::to_string(newest()) + ",\"oldest_seq\":1}";
+
+  EXPECT_EQ(get(path(first - 2, "&types=leader_change")).body,
+            "{\"events\":[" + old + "," + lineOf(newest()) + rest);
+  EXPECT_EQ(get(path(first, "&types=leader_change")).body, "{\"events\":[" + lineOf(newest()) + rest);
+  EXPECT_EQ(get(path(first - 2, "&types=leader_change&limit=1")).body,
+            "{\"events\":[" + old + "],\"last_seq\":" + std::to_string(first) + ",\"oldest_seq\":1}");
+  EXPECT_EQ(get(path(0, "&types=node_leave&wait=0s")).body, "{\"events\":[" + rest);
+  for (const char* types : {"", "&types=value_change", "&types=leader_change,value_change"}) {
+    const RawResponse response = get(path(first - 1, types));
+    expectError(response, 410, "history_cut", "n/a");
+    EXPECT_EQ(response.header("X-ClusterKit-Oldest-Seq"), std::to_string(oldest()));
+  }
+}
+
+TEST_F(EventPolls, WithoutSinceTheAnswerSaysWhereBothHistoriesBegin) {
+  cluster_.upgrade();
+  forgetHistory();
+  const std::string history = ",\"history\":{" + startAt(oldest()) + ",\"older\":{" + startAt(1) +
+                              R"(,"types":["node_join","node_rejoin","node_leave","rebalance_start",)"
+                              R"("rebalance_complete","leader_change","admin_action"]}}})";
+  EXPECT_THAT(get("/v1/events").body,
+              testing::EndsWith("\"oldest_seq\":" + std::to_string(oldest()) + history));
+  EXPECT_THAT(get("/v1/events?types=node_leave").body, testing::EndsWith("\"oldest_seq\":1" + history));
+}
+
+TEST_F(EventPolls, RareTypesAreAnswered410BeforeTheOlderEvents) {
+  forgetHistory();  // Below the feature level, this drops the first events.
+  cluster_.upgrade();
+  cluster_.apply(AnnounceLeader{MemberId(2)});
+  forgetHistory();
+  const std::uint64_t first = oldestRareEvent(*cluster_.state()).value;
+  ASSERT_LT(first, oldest());
+  const RawResponse response = get(path(first - 2, "&types=leader_change"));
+  expectError(response, 410, "history_cut", "n/a");
+  EXPECT_EQ(response.header("X-ClusterKit-Oldest-Seq"), std::to_string(first));
+  EXPECT_THAT(get(path(first - 1, "&types=leader_change")).body, HasSubstr("leader_change"));
 }
 
 TEST_F(EventPolls, WhatIsWrongIsAnswered400) {

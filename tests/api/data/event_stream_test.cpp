@@ -110,6 +110,18 @@ TEST_F(EventStreams, FromCutHistoryAreAnswered410) {
   EXPECT_EQ(response.header("X-ClusterKit-Oldest-Seq"), std::to_string(oldest()));
 }
 
+TEST_F(EventStreams, OfRareTypesBeginAmongTheOlderEvents) {
+  cluster_.upgrade();
+  cluster_.apply(AnnounceLeader{MemberId(2)});
+  const std::uint64_t seq = newest();
+  const std::string line = lineOf(seq);
+  forgetHistory();
+  EventClient client = opened(path(seq - 1, "&types=leader_change"));
+  const auto events = client.events(1);
+  ASSERT_EQ(events.size(), 1U);
+  EXPECT_EQ(events[0].data, line);
+}
+
 TEST_F(EventStreams, OfANodeThatStopsEndWithTheReason) {
   EventClient client = opened("/v1/events");
   const std::uint64_t last = writeValues(1);

@@ -104,6 +104,9 @@ inline std::string faultOf(const ClusterState& state, bool withOwnerHistory = tr
   const bool moves = !state.pendingMoves.empty() || !state.handoffs.empty();
   if (state.rebalance.has_value() != moves) return "moves and rebalance do not belong together";
   if (state.oldestEvent().value + state.events.size() != state.nextEvent.value) return "events have a gap";
+  if (const auto* newest = state.olderEvents.last();
+      newest != nullptr && BigEndianKey::read(newest->key) >= state.oldestEvent().value)
+    return "an older event is still in the window";
   if (state.valueBytes() > state.facts->valueQuotaBytes) return "the values are over their quota";
   for (const auto& entry : state.valueTtls)
     if (!state.findValue(entry.key)) return "a ttl has no value";

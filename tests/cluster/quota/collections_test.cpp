@@ -4,6 +4,7 @@
 #include <map>
 #include <ostream>
 
+#include "cluster/quota/older_events.hpp"
 #include "cluster/quota/quota_fixture.hpp"
 
 namespace clusterkit {
@@ -82,6 +83,7 @@ const std::map<int, Stated> kStated = {
     {31, {"valueTtls", kValueQuota, Kept, Kept}},
     {35, {"ownerHistory", kEachPartition, Revised, Revised}},  // it tells of the restore
     {36, {"sourceAddresses", records(kMaxNodes), Dropped, Dropped}},
+    {37, {"olderEvents", records(kMaxOlderEvents), Dropped, Dropped}},
 };
 
 struct Content {
@@ -140,7 +142,7 @@ CreateToken tokenNumber(std::size_t n) {
 class EachCollection : public QuotaFixture {
  protected:
   ClusterState withMovesAndAllThatClientsMake() {
-    foundSmall(kNewestLevel, {.replicationFactor = 2, .idempotencyRetain = 1});
+    foundSmall(kNewestLevel, {.replicationFactor = 2, .idempotencyRetain = 1, .eventsRetain = 10});
     join(4);
     must(RemoveNode{member(4)});
     must(PinPrimary{PartitionId(3), "node-1"});
