@@ -1,9 +1,11 @@
-// Events as sentences.
+// Events as sentences, the search for their words, and where their history begins.
 import { may } from '../lib/access.js';
 import { h } from '../lib/dom.js';
-import { eventTail } from '../lib/event_log.js';
-import { count, size, spoken } from '../lib/words.js';
+import { eventTail, olderTypes } from '../lib/event_log.js';
+import { count, exactName, size, spoken } from '../lib/words.js';
 import { ago, card, empty, faint, link, nodeLink, shown } from './basics.js';
+
+/** @import { Filter, Tail } from '../lib/event_log.js' */
 
 /** Partitions are named only if no node explains the status. @param {ClusterEvent} e */
 function healthInWords(e) {
@@ -56,9 +58,52 @@ function withoutRepeatedHealth(events) {
   return events.filter((event) => !repeated.includes(event));
 }
 
-/** @param {string} title @param {import('../lib/event_log.js').Filter} filter */
+/** The date precedes the time unless it is today's. @param {string} timestamp */
+function clockText(timestamp) {
+  const time = new Date(timestamp);
+  return `${time.toDateString() === new Date().toDateString() ? '' : time.toDateString().slice(4, 11)}${time.toTimeString().slice(0, 8)}`;
+}
+
+/** @param {string} timestamp */
+export const clock = (timestamp) => h('time', { datetime: new Date(timestamp).toISOString(), title: new Date(timestamp).toDateString() }, clockText(timestamp));
+
+/** @param {Child} child @returns {string} */
+const textOf = (child) => (Array.isArray(child) ? child.map(textOf).join('') : typeof child === 'object' && child ? textOf(child.children) : String(child || ''));
+
+/** @param {unknown} value @returns {string[]} */
+const fieldsOf = (value) => (typeof value === 'object' && value ? Object.values(value).flatMap(fieldsOf) : [String(value)]);
+
+/** Each word must be in the event's row or in a field. A name in quotes must be a whole field. @param {Filter} filter */
+export function findEvents(filter) {
+  const words = filter.text?.match(/"[^"]+"|\S+/g) ?? [];
+  return eventTail({ ...filter, text: words.join(' ') }, (event) => {
+    if (!words.length) return true;
+    const fields = fieldsOf({ ...event, id: '', timestamp: '' });
+    const text = [clockText(event.timestamp), textOf(eventSentence(event)), spoken(event.type), ...fields].join(' ').toLowerCase();
+    return words.every((word) => {
+      const name = exactName(word);
+      return name ? fields.includes(name) : text.includes(word.toLowerCase());
+    });
+  });
+}
+
+/** Goes below each list of events. @param {Tail} tail @param {string[]} [types] */
+export function historyNote({ history, searched }, types = []) {
+  if (searched) return h('div.loading', {}, `Still searching, ${count(searched, 'event')} back…`);
+  if (!history) return null;
+  const older = olderTypes(types, history);
+  const first = (older.length > 0 && history.older) || history;
+  const isMixed = first !== history && (!types.length || types.some((type) => !older.includes(type)));
+  return h('p.history.faint', {}, 'The history begins at ', clock(first.timestamp), '.',
+    isMixed && [' Before ', clock(history.timestamp), ', it has only the events of nodes, rebalances and operators.']);
+}
+
+/** @param {string} title @param {Filter} filter */
 export function recentEvents(title, filter) {
-  return may('events') && card(title, shown(eventTail(filter), ({ events }) => (events.length
-    ? h('ol.list', {}, withoutRepeatedHealth(events).map((event) => h('li', { key: event.seq }, eventSentence(event), faint(ago(event.timestamp)))))
-    : empty('No matching events are retained'))), link(['events'], 'All events', { type: filter.types, q: filter.text }));
+  return may('events') && card(title, shown(findEvents(filter), (tail) => [
+    tail.events.length
+      ? h('ol.list', {}, withoutRepeatedHealth(tail.events).map((event) => h('li', { key: event.seq }, eventSentence(event), faint(ago(event.timestamp)))))
+      : !tail.searched && empty('No matching events are retained'),
+    historyNote(tail, filter.types),
+  ]), link(['events'], 'All events', { type: filter.types, q: filter.text }));
 }

@@ -1,11 +1,13 @@
 // The events as they happen. Pausing puts the number of the newest one into the URL.
+import { self } from '../lib/access.js';
 import { h } from '../lib/dom.js';
-import { eventTail, NODE_EVENTS, PARTITION_EVENTS, REBALANCE_EVENTS } from '../lib/event_log.js';
+import { NODE_EVENTS, PARTITION_EVENTS, REBALANCE_EVENTS } from '../lib/event_log.js';
 import { redraw } from '../lib/frame.js';
 import { amend, hrefWith, param, route } from '../lib/route.js';
 import { spoken } from '../lib/words.js';
-import { badge, button, empty, faint, heading, shown } from '../parts/basics.js';
-import { EVENT_TYPES, eventSentence } from '../parts/event_list.js';
+import { badge, button, empty, faint, heading, link, shown } from '../parts/basics.js';
+import { connection } from '../parts/connection.js';
+import { clock, EVENT_TYPES, eventSentence, findEvents, historyNote } from '../parts/event_list.js';
 import { filter, pageLink } from '../parts/table.js';
 
 const SHOWN = 100;
@@ -24,7 +26,8 @@ const KINDS = {
 /** @type {Set<number>} the events whose JSON is open */
 const opened = new Set();
 
-const chosenTypes = () => route().params.getAll('type').filter((type) => EVENT_TYPES.includes(type));
+const namedTypes = () => route().params.getAll('type').flatMap((list) => list.split(',')).filter(Boolean);
+const chosenTypes = () => namedTypes().filter((type) => EVENT_TYPES.includes(type));
 
 /** @param {string[]} chosen */
 const kindButtons = (chosen) => h('div.row', { role: 'group', 'aria-label': 'Kinds of events' },
@@ -42,9 +45,8 @@ function row(event) {
     if (!opened.delete(event.seq)) opened.add(event.seq);
     redraw();
   };
-  const time = new Date(event.timestamp);
   return h('li', { key: event.seq },
-    faint(h('time', { datetime: time.toISOString(), title: time.toDateString() }, time.toTimeString().slice(0, 8))),
+    faint(clock(event.timestamp)),
     h('div.grow', {}, eventSentence(event), open && h('pre', {}, JSON.stringify(event, null, 2))),
     h('span.faint.wide', {}, spoken(event.type)),
     h('button.plain.small', { type: 'button', 'aria-expanded': String(open), 'aria-label': `${event.seq}: all fields`, onclick }, event.seq));
@@ -52,15 +54,19 @@ function row(event) {
 
 function draw() {
   const types = chosenTypes();
+  const unknown = namedTypes().find((type) => !types.includes(type));
+  if (unknown) return [heading('Events'), h('div.card', {}, empty(`There is no event type "${unknown}"`, link(['events'], 'All events')))];
   const before = Number.parseInt(param('before'), 10) || undefined;
-  const tail = eventTail({ types, text: param('q'), count: SHOWN, before });
+  const tail = findEvents({ types, text: param('q'), count: SHOWN, before });
+  const state = before ? badge('paused') : tail.error || connection(self()).old ? badge('not following', 'bad') : badge('following', 'good');
   return [
-    heading('Events', { beside: before ? badge('paused') : badge('following', 'good') }, filter('Filter by any field'),
+    heading('Events', { beside: state }, filter('Filter by text or field'),
       before ? button('Follow', () => amend({ before: '' })) : button('Pause', () => amend({ before: (tail.data?.newest ?? 0) + 1 }))),
     kindButtons(types),
-    h('div.card', {}, shown(tail, ({ events: found }) => [
-      found.length ? h('ol.list.log', {}, found.map(row)) : empty('No matching events', !before && 'New ones appear as they happen.'),
-      found.length === SHOWN && h('div.pager', {}, pageLink('Older', hrefWith({ before: found[SHOWN - 1].seq }))),
+    h('div.card', {}, shown(tail, (data) => [
+      data.events.length ? h('ol.list.log', {}, data.events.map(row)) : !data.searched && empty('No matching events', !before && 'New ones appear as they happen.'),
+      data.events.length === SHOWN && h('div.pager', {}, pageLink('Older', hrefWith({ before: data.events[SHOWN - 1].seq }))),
+      historyNote(data, types),
     ])),
   ];
 }
