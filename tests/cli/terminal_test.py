@@ -91,7 +91,7 @@ class EveryCommand(Story):
         yield Step("group show jobs", r"\na +w ")
         yield Step("lookup a --group jobs", "worker w at h:1, held")
         for words, shows in (("pin jobs a w", "is pinned"), ("unpin jobs a", "not pinned"), ("drain jobs w", "drained"),
-                             ("undrain jobs w", "again"), ("resume jobs", "grants"), ("evict jobs w", "evicted"),
+                             ("undrain jobs w", "no longer"), ("resume jobs", "grants"), ("evict jobs w", "evicted"),
                              ("pause jobs", "is paused"), ("delete jobs --force", "group jobs")):
             yield Step("group " + words, shows)
         yield Step(f"work jobs -- {shlex.quote(POISON)}", "cannot be started", 127)
