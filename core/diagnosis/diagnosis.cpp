@@ -123,7 +123,10 @@ Subject votersOf(const ClusterResponse& cluster) {
   const std::size_t live = all - silent.size();
   const std::size_t spare = live > majority ? live - majority : 0;
   Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
-  subject.summary += spare == 0 ? "tolerates no failure" : std::to_string(spare) + " may fail";
+  if (live < majority)
+    subject.summary += "which is no majority";
+  else
+    subject.summary += spare == 0 ? "tolerates no failure" : std::to_string(spare) + " may fail";
   subject.addWarning(voterZoneWarning(cluster));
   subject.addWarning(nonVoterWarning(cluster));
   subject.addWarning(lastVoterWarning(cluster));
@@ -286,7 +289,7 @@ std::string whyUnknown(const std::string& subject, const ClusterResponse& cluste
   const bool isReported = kReportedByEachNode.contains(subject);
   if (knowsNoMembers(cluster) && (isReported || subject == "nodes")) return "other nodes are not known";
   if (const auto silent = silentNodes(cluster); isReported && !silent.empty())
-    return "not known for " + firstOf(silent);
+    return "not known for " + (silent.size() == 1 ? silent.front() : count(silent.size(), "node"));
   return cluster.leader.empty() && kReplicated.contains(subject) ? "may be out of date" : "";
 }
 

@@ -44,7 +44,8 @@ std::vector<std::string> downNodeFindings(const ClusterResponse& cluster) {
     if (!node.problem.empty())  // The node's own report has the remedy.
       findings.push_back(node.id + " is down");
     else if (mayHaveLastCopy)
-      findings.push_back(node.id + " is down: restart it, and keep its data, which may be the last copy");
+      findings.push_back(
+          node.id + " is down: read its log and restart it, and keep its data, which may be the last copy");
     else if (needed.contains(node.id))
       findings.push_back(node.id +
                          " is down: read its log and restart it, or move its data directory aside and "

@@ -129,7 +129,7 @@ void addUnrecordedFailures(const ClusterResponse& cluster, Subject& subject) {
                                (silent.size() == 1 ? "that node does" : "those nodes do") + " not respond");
   if (cluster.leader.empty() && cluster.partitions > 0)
     subject.findings.emplace_back(
-        "without a leader, no primary renews its lease, and no partition fails over");
+        "no primary renews its lease without a leader, and no partition fails over");
 }
 
 }  // namespace

@@ -410,7 +410,7 @@ TEST_F(DiagnosisOnAnEngine, OneSurvivorIsNoLossOfAMajority) {
     node(number).engine.reset();
   }
   EXPECT_EQ(of("engine").summary,
-            "etcd serves 1 of 1 node, a write is on 2 disks, 1 GiB of 2 GiB used; not known for n2, n3");
+            "etcd serves 1 of 1 node, a write is on 2 disks, 1 GiB of 2 GiB used; not known for 2 nodes");
   EXPECT_THAT(screen(), testing::Not(HasSubstr("writes are refused")));
   cluster_.leader.clear();
   for (const char* word : {"voter", "majority", "recover"})

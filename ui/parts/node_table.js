@@ -42,8 +42,8 @@ export function nodeTable(brief) {
       !brief && nodes.some((node) => node.zone) && { title: 'Zone', cell: (node) => node.zone, sort: (node) => node.zone, style: 'wide' },
       { title: 'Lag', cell: (node) => (lag(node) < 0 ? faint('–') : number(lag(node))), sort: lag, style: brief ? 'number wide' : 'number' },
       {
-        title: 'Primaries / copies', sort: copies, style: 'grow',
-        cell: (node) => h(brief && most >= 1000 ? 'span.share.stacked' : 'span.share', {},
+        title: 'Primaries / copies', sort: copies, style: 'grow wide',
+        cell: (node) => h(most >= 1000 ? 'span.share.stacked' : 'span.share', {},
           bar(most, [primaries(node), 'primary'], [copies(node) - primaries(node), 'replica']), `${number(primaries(node))} / ${number(copies(node))}`),
       },
       !brief && { title: 'Actions', cell: (node) => nodeActions({ ...node, status: healthOf(node) }, 'small'), style: 'buttons wide' },

@@ -20,7 +20,7 @@ import { empty, note, shown } from './basics.js';
 
 const LARGE = 1000; // rows
 const LONG = 16; // A cell with more characters wraps when space is short.
-const VERY_LONG = 200; // A cell with more characters scrolls when it gets too high.
+const VERY_LONG = 100; // A cell with more characters scrolls when it gets too high.
 
 /** @type {WeakMap<object, { by: string, rows: any[] }>} 10,000 rows are sorted when they change, not for each frame */
 const arranged = new WeakMap();

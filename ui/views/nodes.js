@@ -67,7 +67,7 @@ function details(node) {
       Version: node.version,
       Joined: ago(node.joined_at),
     }))),
-    explanation({ node: node.id }),
+    healthOf(node) !== 'no_response' && explanation({ node: node.id }), // It would call the node active.
     may('services') && [h('div', { class: isSilent(node) && 'old' }, servicesCard(node.id)), sessionsCard(node.id)],
     card('Partitions', shown(partitions(), (map) => shown(all, ({ nodes }) => lanes(nodes, map.partitions, moves?.handoffs, node.id))),
       link(['partitions'], 'As a list', { q: exactly(node.id) })),

@@ -114,7 +114,7 @@ function one(id) {
         'Being copied to': some(partition.filling?.map((owner) => owner.node)),
         'Out of sync': some(partition.out_of_sync),
       }))),
-      explanation({ partition: partition.id }),
+      stateOf(partition) === partition.state && explanation({ partition: partition.id }), // It knows only the recorded state.
       owners(partition.id),
     ]),
   ];
