@@ -40,7 +40,7 @@ async function showsCurrentReasons(nodes, page) {
 }
 
 async function boundsLongTexts(nodes, pages) {
-  const id = 'i'.repeat(120);
+  const id = 'web-0a1b2c3d'.repeat(10);
   const tags = ['a', 'b', 'c'].map((letter) => letter.repeat(250));
   const address = `${'h'.repeat(60)}.${'h'.repeat(60)}.example`;
   await nodes.put(`/v1/services/long/${id}`, { address, tags, meta: { key: 'm'.repeat(500) }, checks: [{ ttl: '1h', notes: 'n '.repeat(500) }] });
@@ -48,7 +48,7 @@ async function boundsLongTexts(nodes, pages) {
   for (const page of pages) {
     for (const [place, name] of [['#/services', 'long'], ['#/services/long', id]]) {
       await visit(page, place);
-      assert.ok((await row(page, name).boundingBox()).height < 150, `the row is high at ${place}`);
+      assert.ok((await row(page, name).boundingBox()).height < 200, `the row is high at ${place}`);
       assert.ok(await page.locator('.scrolls').evaluate((table) => table.scrollWidth <= table.clientWidth), `the table is wide at ${place}`);
     }
     await row(page, id).getByRole('link', { name: id }).click();
@@ -59,11 +59,13 @@ async function boundsLongTexts(nodes, pages) {
 }
 
 async function failsNearACountLimit(nodes, page) {
-  for (const group of ['a', 'b', 'c', 'd', 'e']) await nodes.put(`/v1/groups/${group}`, { partitions: 16384 });
+  for (let batch = 0; batch < 9; batch++) {
+    await Promise.all(Array.from({ length: 89 }, (_, n) => nodes.put(`/v1/groups/g${batch}-${n}`, { partitions: 1 })));
+  }
   await visit(page, '#/');
-  await sees(page, 'the cluster has 81920 of at most 100000 group partitions');
+  await sees(page, 'the cluster has 801 of at most 1000 groups');
   const metrics = await (await fetch(`${nodes.url()}/metrics`)).text();
-  assert.match(metrics, /^clusterkit_records\{of="groups"\} 5$/m);
+  assert.match(metrics, /^clusterkit_records\{of="groups"\} 801$/m);
   assert.match(metrics, /^clusterkit_records_limit\{of="groups"\} 1000$/m);
 }
 

@@ -48,6 +48,9 @@ export const addressOf = ({ address, port }) => (!port ? address : address.inclu
 const checksOf = ({ checks, outdated }) => (!checks.length ? faint('none') : outdated ? faint('unknown')
   : `${checks.filter((check) => check.status === 'passing').length} of ${checks.length} pass`);
 
+/** @param {string} name */
+const clamped = (name) => h('span.clamped', { title: name }, name);
+
 function list() {
   const found = serviceList();
   const all = found.data?.services;
@@ -59,7 +62,7 @@ function list() {
       text: (service) => [service.service, ...service.tags, ...STATES.filter((state) => service[state])].join(' '),
       none: empty('No services', 'A program registers with ', code('PUT /v1/services/NAME/ID'), ', or by a section of a node\'s configuration.'),
       columns: [
-        { title: 'Service', cell: (service) => link(['services', service.service]), sort: (service) => service.service },
+        { title: 'Service', cell: (service) => link(['services', service.service], clamped(service.service)), sort: (service) => service.service },
         { title: 'Health', cell: health, sort: (service) => -(service.critical + (service.warning + service.unknown) / 2) / service.instances },
         {
           title: 'Instances', sort: (service) => service.instances, style: 'wide',
@@ -81,7 +84,7 @@ function one(name) {
       label: 'Instances', rows: withNodeHealth(rows), key: (row) => `${row.id} ${row.node}`, order: 'Health', none: empty('This service has no instances'),
       text: (row) => `${row.id} ${row.node} ${row.status} ${row.problem} ${addressOf(row)} ${row.tags.join(' ')}`,
       columns: [
-        { title: 'Instance', cell: (row) => link(['services', name, row.id], row.id, { node: row.node }), sort: (row) => row.id },
+        { title: 'Instance', cell: (row) => link(['services', name, row.id], clamped(row.id), { node: row.node }), sort: (row) => row.id },
         { title: 'Health', cell: (row) => [badge(row.status), row.problem && h('p.trouble.clamped', {}, row.problem)], sort: (row) => urgency(row.status) },
         { title: 'Checks', cell: checksOf, style: 'wide' },
         { title: 'Node', cell: (row) => nodeLink(row.node), sort: (row) => row.node },
