@@ -1,6 +1,6 @@
 // What if nodes fail, go or come? The scenario is in the URL, and the node answers by the code that would do it.
 import { call } from '../lib/api.js';
-import { healthOf, isSilent, members } from '../lib/cluster.js';
+import { healthOf, isSilent, members, outage } from '../lib/cluster.js';
 import { h, submitted, typed } from '../lib/dom.js';
 import { NODE_EVENTS, REBALANCE_EVENTS } from '../lib/event_log.js';
 import { amend, route } from '../lib/route.js';
@@ -95,7 +95,7 @@ function draw() {
   const json = { fail: chosen('fail'), remove: chosen('remove'), fail_zones: chosen('zone'), add: chosen('add').map(added) };
   const any = Object.values(json).some((list) => list.length);
   // Without a leader no event tells of a failure, and a result from before it must not stay.
-  const key = JSON.stringify(['simulate', json, members().data?.nodes.filter(isSilent).map((node) => node.id)]);
+  const key = JSON.stringify(['simulate', json, outage(), members().data?.nodes.filter(isSilent).map((node) => node.id)]);
   return [
     heading('What if', { below: 'Try a failure or a change on the live map. Nothing is changed.' }, any && link(['simulate'], 'Start over')),
     h('div.aside', {},
