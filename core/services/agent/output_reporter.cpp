@@ -6,7 +6,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr Duration kMinOutputPause = std::chrono::seconds(5), kMaxOutputPause = std::chrono::seconds(30);
+constexpr Duration kOutputPause = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -17,8 +17,7 @@ OutputReporter::OutputReporter(EventLoop& loop, const Coordinator& coordinator, 
       log_(log),
       schedule_(schedule),
       self_(std::move(self)),
-      propose_(std::move(propose)),
-      pause_(kMinOutputPause) {}
+      propose_(std::move(propose)) {}
 
 void OutputReporter::look() {
   if (const auto dueAt = schedule_.outputsDueAt(); dueAt && !isProposing_)
@@ -27,7 +26,7 @@ void OutputReporter::look() {
 
 void OutputReporter::proposeBatch() {
   if (coordinator_.state()->level < kOutputUpdatesLevel) {
-    notBefore_ = loop_.now() + kMinOutputPause;
+    notBefore_ = loop_.now() + kOutputPause;
     return look();
   }
   SetCheckStatuses command{self_};
@@ -45,8 +44,7 @@ void OutputReporter::onProposed(const facade::Answer<Outcome>& response) {
     log_.debug("checks_not_told",
                {{"reason", response ? response.value().message : response.failure().message}});
   isProposing_ = false;
-  pause_ = applied ? kMinOutputPause : std::min(2 * pause_, kMaxOutputPause);
-  notBefore_ = loop_.now() + pause_;
+  notBefore_ = loop_.now() + (applied ? kOutputPause : 2 * kOutputPause);
   look();
 }
 

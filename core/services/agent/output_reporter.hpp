@@ -11,8 +11,8 @@
 
 namespace clusterkit {
 
-// OutputReporter proposes one batch of the schedule's outputs at a time, and pauses for 5 s after each. A
-// change of status does not wait for these proposals. Use the object on the loop of the checks.
+// OutputReporter proposes one batch of the schedule's outputs at a time, and pauses for 5 s after each, or
+// 10 s after a failure. A change of status does not wait for them. Use the object on the loop of the checks.
 class OutputReporter {
  public:
   // The callback must run on the loop of the checks, and not after the object's destruction.
@@ -34,7 +34,6 @@ class OutputReporter {
   const NodeId self_;
   const Propose propose_;
   bool isProposing_ = false;
-  Duration pause_;             // It grows while proposals fail.
   MonotonicTime notBefore_{};  // The next proposal must not begin earlier.
   LoopTimer timer_{loop_, [this] { proposeBatch(); }};
 };
