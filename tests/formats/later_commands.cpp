@@ -278,6 +278,7 @@ class LaterCommands : public CommandScript {
                                .runs = {7, 8},
                                .movedChecks = {{"heartbeat", now_}}}});
     runThrice(SetCheckStatuses{.node = node, .runs = {{"s", 9}, {"s", 7, true}}});
+    runThrice(SetCheckStatuses{.node = node, .outputs = {{"heartbeat", CheckStatus::Passing, "fine"}}});
     runThrice(DeregisterService{node, "s", "shared", 8});
     check.spec.id = "remote";
     check.spec.kind = CheckKind::Tcp;
