@@ -30,12 +30,12 @@ void countWhatStays(const DryRun& run, const ClusterState& before, MemberId drai
   const auto copiesIn = [&stays](const ClusterState& state, PartitionId partition) {
     return static_cast<std::size_t>(std::ranges::count_if(state.partitions->ownersOf(partition), stays));
   };
-  for (PartitionId partition; end.partitions->contains(partition); ++partition.value) {
+  // These counts need no move to have finished, so they also hold for a run that was cut short.
+  for (PartitionId partition; end.partitions->contains(partition); ++partition.value)
     out.copies = std::max(out.copies, copiesIn(end, partition));
-    if (!before.partitions->owns(drained, partition)) continue;
+  for (const PartitionId partition : before.partitions->ownedBy(drained)) {
     ++out.partitions;
-    if (!end.partitions->owns(drained, partition) && copiesIn(end, partition) <= copiesIn(before, partition))
-      ++out.dropped;
+    out.dropped += copiesIn(before, partition) >= out.copies ? 1 : 0;
   }
   for (const auto& entry : end.nodes) out.liveNodes += stays(entry.value->spec.member) ? 1 : 0;
   std::size_t liveVoters = 0;

@@ -225,8 +225,10 @@ class Simulator {
         waitUntil([this](const PartitionMap& map) { return copiesMadeBetween(*live_.partitions, map) > 0; });
     for (const DryRun::Pause& pause : dryRun_.pauses() | std::views::reverse) {
       if (pause.massFailure.empty()) continue;
+      std::vector<NodeId> lost = idsOf(live_, pause.massFailure);
+      std::ranges::sort(lost);
       if (const std::size_t late = copiesMadeBetween(*pause.map, *dryRun_.state().partitions); late > 0)
-        say("The loss of " + listOf(live_, pause.massFailure) + " is a mass failure: " + copiesInWords(late) +
+        say("The loss of " + listOf(lost) + " is a mass failure: " + copiesInWords(late) +
             " would wait for mass_failure_grace, which ends " + inAbout(pause.end) +
             ". After the grace period, clusterkit rebalance ends the wait.");
       return;
