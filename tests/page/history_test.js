@@ -27,6 +27,9 @@ stories('History', {
     const main = page.locator('main');
     const mixed = /The history begins at .*\. Before .*, it has only the events of nodes, rebalances and operators\./;
     await sees(main, mixed);
+    await eventually('the overview has the failure, unless elections on a busy machine are more recent', async () =>
+      (await main.locator('.event', { hasText: down }).count()) ||
+      (await nodes.get(`/v1/events?since=${seq}&types=leader_change,node_leave&wait=0s`)).events.length);
     await visit(page, `#/nodes/node-${victim}`);
     await sees(main.locator('.event'), down);
     await sees(main, mixed);

@@ -5,6 +5,7 @@ import { queryOf } from './route.js';
 import { use } from './store.js';
 
 /** @typedef {{ types?: string[], text?: string, count: number, before?: number }} Filter */
+/** @typedef {(event: ClusterEvent) => boolean} Fits */
 /** @typedef {{ events: ClusterEvent[], newest: number, history?: EventHistory, searched?: number }} Tail newest first; `searched` is set during a search */
 
 const MAX_STEP = 4000; // among all events; the rare ones before them are far apart
@@ -20,14 +21,14 @@ const searches = new Map();
 /** The types of a filter that the node retains longer than the others. @param {string[]} types none: all @param {EventHistory} [history] */
 export const olderTypes = (types, history) => history?.older?.types.filter((type) => !types.length || types.includes(type)) ?? [];
 
-/** @param {string[]} types @param {number} since @param {number} until @param {AbortSignal} signal */
-async function between(types, since, until, signal) {
+/** @param {string[]} types @param {Fits} fits @param {number} since @param {number} until @param {AbortSignal} signal */
+async function between(types, fits, since, until, signal) {
   /** @type {ClusterEvent[]} */
   const found = [];
   while (since < until) {
     /** @type {EventPage} */
     const page = await call(`v1/events${queryOf({ since, types: types.join(','), limit: Math.min(1000, until - since), wait: '0s' })}`, { signal });
-    found.push(...page.events.filter((event) => event.seq <= until));
+    found.push(...page.events.filter((event) => event.seq <= until && fits(event)));
     if (page.last_seq <= since) break;
     since = page.last_seq;
   }
@@ -35,10 +36,10 @@ async function between(types, since, until, signal) {
 }
 
 /**
- * Yields the events after `since` and up to `until` in batches, the newest first, each with the number down to which it has read.
- * @param {Filter} filter @param {EventPage} now @param {number} since @param {number} until @param {AbortSignal} signal
+ * Yields the matches after `since` and up to `until` in batches, the newest first, each with the number down to which it has read.
+ * @param {Filter} filter @param {Fits} fits @param {EventPage} now @param {number} since @param {number} until @param {AbortSignal} signal
  */
-async function* backwards({ types = [], count }, { oldest_seq: oldest, history }, since, until, signal) {
+async function* backwards({ types = [], count }, fits, { oldest_seq: oldest, history }, since, until, signal) {
   const parts = [{ types, first: oldest, maxStep: MAX_STEP }];
   const older = olderTypes(types, history);
   if (history?.older && older.length) parts.push({ types: older, first: history.older.seq, maxStep: Infinity });
@@ -46,7 +47,7 @@ async function* backwards({ types = [], count }, { oldest_seq: oldest, history }
     for (let floor = Math.max(since, part.first - 1), step = count, margin = 1; until > floor;) {
       const from = Math.max(floor, until - step);
       try {
-        yield { batch: await between(part.types, from, until, signal), from };
+        yield { batch: await between(part.types, fits, from, until, signal), from };
         until = from;
         step = Math.min(4 * step, part.maxStep);
       } catch (error) {
@@ -57,7 +58,7 @@ async function* backwards({ types = [], count }, { oldest_seq: oldest, history }
   }
 }
 
-/** After the first search, only new events are read. @param {Filter} filter @param {(event: ClusterEvent) => boolean} fits @returns {Resource<Tail>} */
+/** After the first search, only new events are read. @param {Filter} filter @param {Fits} fits @returns {Resource<Tail>} */
 export function eventTail(filter, fits) {
   const key = `events ${JSON.stringify(filter)}`;
   const resource = use(key, async (signal, /** @type {Tail | undefined} */ before) => {
@@ -68,8 +69,8 @@ export function eventTail(filter, fits) {
     /** @type {ClusterEvent[]} */
     let events = [];
     try {
-      for await (const { batch, from } of backwards(filter, now, known?.newest ?? 0, newest, signal)) {
-        events = [...events, ...batch.filter(fits)];
+      for await (const { batch, from } of backwards(filter, fits, now, known?.newest ?? 0, newest, signal)) {
+        events = [...events, ...batch];
         if (events.length >= filter.count) break;
         if (known) continue;
         searches.set(key, { events, newest, searched: newest - from });

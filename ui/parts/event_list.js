@@ -51,11 +51,14 @@ export function eventSentence(event) {
   return h('span.event', { class: tone }, text, event.by && faint(` by ${event.by}`));
 }
 
-/** A node that fails changes the health twice, as suspect and as down, and both events read the same. @param {ClusterEvent[]} events */
-function withoutRepeatedHealth(events) {
+/**
+ * Changes of the health take no place from the events that caused them. A failure causes two that read the same, as suspect and as down.
+ * @param {ClusterEvent[]} events @param {number} places
+ */
+function newest(events, places) {
   const health = events.filter((event) => event.type === 'cluster_health_change');
   const repeated = health.filter((event, i) => i > 0 && healthInWords(event) === healthInWords(health[i - 1]));
-  return events.filter((event) => !repeated.includes(event));
+  return events.filter((event) => (health.includes(event) ? places > 0 && !repeated.includes(event) : places-- > 0));
 }
 
 /** The date precedes the time unless it is today's. @param {string} timestamp */
@@ -100,9 +103,9 @@ export function historyNote({ history, searched }, types = []) {
 
 /** @param {string} title @param {Filter} filter */
 export function recentEvents(title, filter) {
-  return may('events') && card(title, shown(findEvents(filter), (tail) => [
+  return may('events') && card(title, shown(findEvents({ ...filter, count: 3 * filter.count }), (tail) => [
     tail.events.length
-      ? h('ol.list', {}, withoutRepeatedHealth(tail.events).map((event) => h('li', { key: event.seq }, eventSentence(event), faint(ago(event.timestamp)))))
+      ? h('ol.list', {}, newest(tail.events, filter.count).map((event) => h('li', { key: event.seq }, eventSentence(event), faint(ago(event.timestamp)))))
       : !tail.searched && empty('No matching events are retained'),
     historyNote(tail, filter.types),
   ]), link(['events'], 'All events', { type: filter.types, q: filter.text }));
