@@ -218,8 +218,11 @@ void sendAllLetters(const Session& session, const LetterChoice& choice, std::uin
   Resend resend;
   try {
     sendRounds(session, choice, from, force, resend);
-  } catch (const std::exception&) {
+  } catch (const std::exception& error) {
     if (resend.left) printResend(session, resend);
+    if (dynamic_cast<const RequestRefused*>(&error) == nullptr)
+      say("the last request has no response, and may have delivered more; clusterkit sink show lists the "
+          "rest");
     throw;
   }
   printResend(session, resend);

@@ -68,7 +68,7 @@ TEST_F(LetterFilesTest, CountsAndOrdersTheLettersOfBothFilesThatAnEarlierRunHasL
   };
   std::filesystem::create_directories(letters_);
   std::ofstream(letters_ / "audit.1.jsonl") << line(7) << line(3) << line(5, LetterFiles::kMaxPageBytes);
-  std::ofstream(letters_ / "audit.jsonl") << line(4, LetterFiles::kMaxPageBytes - 200) << line(3) << line(8);
+  std::ofstream(letters_ / "audit.jsonl") << line(4, LetterFiles::kMaxPageBytes - 100) << line(3) << line(8);
   LetterFiles files(loop_, workers_, log_, letters_);
   EXPECT_EQ(files.count("audit"), std::nullopt);
   std::vector<std::vector<std::uint64_t>> pages;
@@ -81,7 +81,7 @@ TEST_F(LetterFilesTest, CountsAndOrdersTheLettersOfBothFilesThatAnEarlierRunHasL
       }
       from = page.value().next;
     });
-  EXPECT_EQ(pages, (std::vector<std::vector<std::uint64_t>>{{3, 4, 5}, {7, 8}}));
+  EXPECT_EQ(pages, (std::vector<std::vector<std::uint64_t>>{{3, 4}, {5, 7, 8}}));
   EXPECT_EQ(files.count("audit"), 6U);
   std::filesystem::remove(letters_ / "audit.1.jsonl");
   scheduler_.runFor(std::chrono::seconds(0));

@@ -47,7 +47,7 @@ TEST_F(LetterSending, ForgetsTheErrorOfTheLettersButNotThatOfARetriedEvent) {
   EXPECT_FALSE(sink_->status().gaveUpLatest);
   EXPECT_EQ(sink_->status().recentDeadLetters, 0U);
   EXPECT_EQ(sink_->status().lastError, "");
-  port_->answer({Status::Io, "no connection", {}});
+  port_->answer({Status::Retry, "no connection", {}});
   sink_->settleLetters();
   EXPECT_EQ(sink_->status().lastError, "no connection");
 }

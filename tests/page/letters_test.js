@@ -25,7 +25,8 @@ echo "$CLUSTERKIT_NODE $CLUSTERKIT_EVENT_SUBJECT" >>'${taken}'
 }
 
 function cli(nodes, ...words) {
-  const { status, stdout, stderr } = spawnSync(join(process.env.PAGE_BUILD, 'bin/clusterkit'), ['--address', nodes.address(), ...words], { encoding: 'utf8' });
+  const env = { ...process.env, CLUSTERKIT_TOKEN: nodes.token };
+  const { status, stdout, stderr } = spawnSync(join(process.env.PAGE_BUILD, 'bin/clusterkit'), ['--address', nodes.address(), ...words], { encoding: 'utf8', env });
   return `${stdout}${stderr}exit ${status}`;
 }
 
@@ -44,7 +45,11 @@ stories('Letters', {
       await stored(nodes, expected.length);
       await eventually('the cursor is saved', async () => (await nodes.get('/v1/sinks/billing', Number(leader.at(-1)))).lag === 0);
     }
+    nodes.token = (await nodes.put('/v1/tokens/operator', { rules: ['admin=write', 'nodes=read', 'events=read'] })).token;
+    await nodes.post('/v1/access/close');
     const page = await (await window(BEHIND_PROXY)).open(`${await tlsProxy(nodes)}#/sinks`);
+    await page.getByLabel('Token').fill(nodes.token);
+    await page.keyboard.press('Enter');
     const others = page.getByRole('table', { name: 'Sinks of other nodes' });
     await sees(others.getByRole('row').filter({ hasText: 'node-3' }), /^failing$/);
     assert.match(cli(nodes, 'sink', 'list'), /has dead letters: 21 \(node-2: 14, node-3: 7\)/);
@@ -72,6 +77,7 @@ stories('Letters', {
     sink.refuse('none');
     assert.match(cli(nodes, 'sink', 'send', 'billing', '--all'), /^sent 1 dead letter, up to event \d+\nexit 0$/);
     assert.deepEqual(sink.take(), ['node-3 k10']);
+    await eventually('the holder logs the requester', () => /sink_sends_again.*operator/.test(readFileSync(join(process.env.PAGE_FOLDER, 'node3.log'), 'utf8')));
     await sees(page, 'No dead letters');
     await eventually('the check is clear', async () => (await sinksCheck(nodes)).summary === '3 of 3 healthy');
     await visit(page, '#/sinks');

@@ -77,7 +77,7 @@ const list = (sink, { total, nodes, letters, next, scope }, from) => [
     silences(nodes).map((text) => note('warn', text)),
     h('div.row', {}, faint(`${count(total, 'dead letter')}, the oldest first`), pageLink('All nodes', param('node') !== '' && hrefWith({ node: '', from: '' })),
       nodes.length > 1 && nodes.map(({ id, total: own }) => Boolean(own)
-        && (scope === 'leader' ? h('span.tag', {}, `${id}: ${own}`) : pageLink(`${id}: ${own}`, hrefWith({ node: id, from: '' })))))),
+        && (scope === 'leader' ? h('span.tag', {}, `${id}: ${number(own ?? 0)}`) : pageLink(`${id}: ${number(own ?? 0)}`, hrefWith({ node: id, from: '' })))))),
   total === 0 && !silences(nodes).length && empty('No dead letters', 'Events that the sink rejects permanently, or fails on too often, are kept here.'),
   h('ol.list.letters', {}, letters.map((letter) => {
     const { seq, node, event, reason, attempts, given_up_at: at } = letter;

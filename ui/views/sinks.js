@@ -60,7 +60,7 @@ const ownSinks = ({ sinks: rows }) => table({
     { title: 'Sink', cell: (sink) => link(['sinks', sink.name]) },
     { title: 'Plugin', cell: (sink) => faint(sink.plugin), style: 'wide' },
     { title: 'State', cell: stateCell, style: 'grow' },
-    { title: 'Lag', cell: lagCell, style: 'number' },
+    { title: 'Lag', cell: lagCell, style: 'number wide' },
     { title: 'Delivered', cell: (sink) => number(sink.delivered_total), style: 'number wide' },
     { title: 'Dead letters', cell: lettersCell, style: 'number' },
     { title: 'Actions', cell: (sink) => controls(sink, 'small'), style: 'buttons' },

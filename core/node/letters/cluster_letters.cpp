@@ -92,6 +92,7 @@ struct ClusterLetters::Round {
   MonotonicTime end;
   facade::ResendReport report;
   facade::Callback<facade::ResendReport> done;
+  bool isLast = false;  // No node has letters after these.
 };
 
 void ClusterLetters::list(const facade::LetterRange& range, std::uint64_t limit,
@@ -114,25 +115,26 @@ void ClusterLetters::resend(const facade::ResendRequest& request,
   facade::LetterRange range = request.range;
   range.from = std::max(range.from, EventSeq(1));  // A damaged letter has no event to send.
   list(range, request.single ? 1 : kMaxEventsPerRound,
-       [this, request, done = std::move(done)](facade::Answer<MergedLetters> listed) {
+       [this, request, from = range.from, done = std::move(done)](facade::Answer<MergedLetters> listed) {
          if (!listed) return done(listed.failure());
          MergedLetters& page = listed.value();
          if (const auto refusal = refusalOf(request, page)) return done(*refusal);
          const auto round = std::make_shared<Round>(request, std::move(page.letters), now_() + kRoundTime,
                                                     facade::ResendReport{}, done);
          round->report.holders = std::move(page.holders);
-         if (!request.single) round->report.next = page.next;
+         // The next round begins at the same event, so a node that was silent sends its older letters first.
+         if (!request.single) round->report.next = from;
+         round->isLast = !page.next;
          sendFrom(round, 0);
        });
 }
 
 void ClusterLetters::sendFrom(const std::shared_ptr<Round>& round, std::size_t index) {
-  if (index == round->letters.size()) return round->done(round->report);
+  const bool sentAll = index == round->letters.size();
+  if (sentAll && round->isLast) round->report.next = {};
+  const bool isLate = index != 0 && !round->request.single && now_() >= round->end;
+  if (sentAll || isLate) return round->done(round->report);
   const MergedLetters::Letter& letter = round->letters[index];
-  if (index != 0 && now_() >= round->end) {
-    round->report.next = letter.seq;
-    return round->done(round->report);
-  }
   const auto answered = [this, round, index, &letter](const Result<LetterAnswer>& response) {
     facade::ResendReport& report = round->report;
     if (!response) {

@@ -139,6 +139,17 @@ TEST_F(ClusterLettersTest, SendsTheLettersOfOtherNodesWhenEachNodeHasItsOwnSink)
   EXPECT_THAT(holders_.delivered, ElementsAre("c1", "a1"));
 }
 
+TEST_F(ClusterLettersTest, KeepsTheOrderOfANodeThatReturnsBetweenTwoRounds) {
+  holders_.stored = {{"a", {2, 3}}, {"b", {1, 4}}};
+  holders_.leaderScope = false;
+  holders_.silent = {"b"};
+  holders_.pageSize = 1;
+  EventSeq from = resend().value().next;
+  holders_.silent = {};
+  while (from) from = resend({{"audit", {}, from}}).value().next;
+  EXPECT_THAT(holders_.delivered, ElementsAre("a2", "b1", "a3", "b4"));
+}
+
 TEST_F(ClusterLettersTest, SendsOnlyTheNamedEventAndNoDamagedLetter) {
   holders_.stored = {{"b", {0, 2, 3}}};
   EXPECT_EQ(resend({{"audit", {}, EventSeq(1)}, true}).failure().kind, facade::FailureKind::NotFound);
