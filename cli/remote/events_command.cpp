@@ -126,15 +126,14 @@ class Follower {
   void sayWhereHistoryBegins() const {
     const JsonBody now = bounds();
     const std::uint64_t oldest = now.requiredNumber("oldest_seq");
-    if (oldest == 1) return;
     const auto history = now.object("history");
+    if ((history ? history->requiredNumber("seq") : oldest) == 1) return;  // Nothing was ever dropped.
     if (!history) return say("the history begins with event " + std::to_string(oldest), Tone::Faint);
     const auto older = history->object("older");
-    const bool isOlder = older && older->requiredNumber("seq") == oldest;
-    std::string text = "the history begins with " + placeOf(isOlder ? *older : *history);
-    if (older && !isOlder && !olderTypesIn(*older, wish_.types).empty())
-      text +=
-          "; before that, it has only the events of nodes, rebalances and operators, from " + placeOf(*older);
+    const bool hasOlder = older && !olderTypesIn(*older, wish_.types).empty();
+    std::string text = "the history begins with " + placeOf(hasOlder ? *older : *history);
+    if (hasOlder && older->requiredNumber("seq") < oldest)
+      text += "; before " + placeOf(*history) + ", it has only the events of nodes, rebalances and operators";
     say(text, Tone::Faint);
   }
 
