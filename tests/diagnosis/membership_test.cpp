@@ -65,7 +65,7 @@ TEST(NonVoterAdvice, SaysThatTheDrainOfTheLastVoterCannotFinish) {
 TEST(LeaderAdvice, NamesTheSeedsFirstForANodeThatHasNotJoined) {
   ClusterResponse cluster;
   cluster.nodes.emplace_back().id = "n1";
-  EXPECT_THAT(diagnose(cluster).at(1).findings,
+  EXPECT_THAT(diagnose(cluster).front().findings,
               testing::ElementsAre(HasSubstr("refused: if this node is new, check that cluster.seeds")));
 }
 
