@@ -58,7 +58,7 @@ void listErrors(const ClusterState& state) {
   }
   for (const Error& named : {foreignData(""), wrongCluster(""), staleMap("")})
     listError(statusOf(named.code), named.name);
-  const Response cut = historyCut(state, EventSeq(0));
+  const Response cut = historyCut(state, {EventSeq(0), {}});
   listError(cut.status, JsonBody(cut.body.view()).object("error")->requiredText("code"));
 }
 
