@@ -63,8 +63,9 @@ class PartitionExplainer {
 
   std::string summary() const {
     if (owners_.empty()) return name_ + " has no owner.";
-    const auto live = static_cast<std::size_t>(std::ranges::count_if(
-        owners_, [this](MemberId owner) { return state_.holdsLiveCopy(owner, partition_); }));
+    const auto live = static_cast<std::size_t>(std::ranges::count_if(owners_, [this](MemberId owner) {
+      return state_.holdsLiveCopy(owner, partition_) && !situation_.silent.contains(owner);
+    }));
     if (live == 0)
       return name_ + " is offline: it belongs to " + listOf(state_, owners_) +
              ", and no live owner has its data.";

@@ -169,6 +169,7 @@ TEST(WhatIf, StartsFromTheNodesThatAreSilent) {
   EXPECT_THAT(last.findings, Contains(HasSubstr("assumed to have failed: node-2 and node-3")));
   EXPECT_THAT(explainNode(situation, *situation.state.findNode(MemberId(2))).summary,
               HasSubstr("node-2 does not respond"));
+  EXPECT_THAT(explainPartition(situation, PartitionId(0)).summary, HasSubstr("1 of 3 live copies"));
 }
 
 TEST(WhatIf, DrainsANodeWhoseRemovalIsRefusedForLastCopies) {

@@ -1,5 +1,5 @@
 // Says when the page shows old data, and where fresh data is.
-import { check, members, outage, pageAt, status } from '../lib/cluster.js';
+import { healthOf, members, outage, pageAt, status } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { freshness } from '../lib/store.js';
 import { sentence, span } from '../lib/words.js';
@@ -7,10 +7,9 @@ import { badge, joined } from './basics.js';
 
 const OFFERED = 5;
 
-/** @param {(id: string) => boolean} responds */
-function otherNodes(responds) {
+function otherNodes() {
   const here = status().data?.node.id;
-  const others = (members().data?.nodes ?? []).filter((node) => node.id !== here && node.status !== 'down' && node.status !== 'left' && responds(node.id));
+  const others = (members().data?.nodes ?? []).filter((node) => node.id !== here && !['down', 'left', 'no_response', 'unknown'].includes(healthOf(node)));
   return others.length > 0 && [' Try ', joined(others.slice(0, OFFERED).map((node) => h('a', { href: pageAt(node) }, node.id))), '.'];
 }
 
@@ -20,8 +19,7 @@ export function connection(contact) {
   const { age, late } = freshness(); // before the reads below, whose data the view does not show
   const shownAge = `What you see is ${span(age)} old.`;
   const name = data?.node.id ?? 'The node';
-  // Without a leader nobody marks a dead node as down, so only the check knows which nodes respond.
-  const others = otherNodes((id) => Boolean(contact.error) || !outage() || Boolean(check().data?.nodes.some((node) => node.id === id && node.answers)));
+  const others = otherNodes();
   /** A screen reader hears the alert once, and not each second of the age. @param {Tone} tone @param {string} state @param {string} alert @param {string} more */
   const trouble = (tone, state, alert, more) => ({
     state: badge(state, tone), old: true,

@@ -1,7 +1,7 @@
 // All nodes, and one of them.
 import { may } from '../lib/access.js';
 import { path } from '../lib/api.js';
-import { checkedNode, healthOf, isSilent, members, pageAt, rebalance, roleOf, status, wholeList } from '../lib/cluster.js';
+import { checkedNode, healthOf, members, pageAt, rebalance, roleOf, status, wholeList } from '../lib/cluster.js';
 import { partitions } from '../lib/maps.js';
 import { h } from '../lib/dom.js';
 import { MAP_EVENTS, NODE_EVENTS } from '../lib/event_log.js';
@@ -17,7 +17,7 @@ import { lag, nodeTable, troublesOf } from '../parts/node_table.js';
 import { rebalanceButton, rebalanceCard } from '../parts/rebalance.js';
 import { filter, shownList, table } from '../parts/table.js';
 import { sessionTable } from './locks.js';
-import { addressOf } from './services.js';
+import { addressOf, withNodeHealth } from './services.js';
 
 function list() {
   const all = members().data?.nodes;
@@ -35,13 +35,13 @@ function servicesCard(node) {
   /** @type {Resource<{ instances: Instance[] }>} */
   const found = read(`v1/services${queryOf({ node })}`);
   return card('Services and checks', shown(found, ({ instances }) => table({
-    label: 'Services of this node', rows: instances, key: (row) => row.id, order: 'Health', scope: 'services-', size: 20, none: empty('No services on this node'),
+    label: 'Services of this node', rows: withNodeHealth(instances), key: (row) => row.id, order: 'Health', scope: 'services-', size: 20, none: empty('No services on this node'),
     columns: [
       { title: 'Service', cell: (row) => link(['services', row.service]), sort: (row) => row.service },
       { title: 'Instance', cell: (row) => link(['services', row.service, row.id], row.id, { node }), style: 'wide' },
       { title: 'Health', cell: (row) => badge(row.status), sort: (row) => urgency(row.status) },
       { title: 'Address', cell: (row) => code(addressOf(row)), style: 'wide' },
-      { title: 'Checks', cell: (row) => (row.checks.length ? row.checks.map(checkLine) : faint('none')), style: 'grow' },
+      { title: 'Checks', cell: (row) => (!row.checks.length ? faint('none') : row.outdated ? faint('unknown') : row.checks.map(checkLine)), style: 'grow' },
     ],
   })));
 }
@@ -67,8 +67,8 @@ function details(node) {
       Version: node.version,
       Joined: ago(node.joined_at),
     }))),
-    healthOf(node) !== 'no_response' && explanation({ node: node.id }), // It would call the node active.
-    may('services') && [h('div', { class: isSilent(node) && 'old' }, servicesCard(node.id)), sessionsCard(node.id)],
+    healthOf(node) !== 'no_response' && explanation({ node: node.id }), // It says "active" until a leader suspects the node.
+    may('services') && [servicesCard(node.id), sessionsCard(node.id)],
     card('Partitions', shown(partitions(), (map) => shown(all, ({ nodes }) => lanes(nodes, map.partitions, moves?.handoffs, node.id))),
       link(['partitions'], 'As a list', { q: exactly(node.id) })),
     recentEvents('Recent events', { types: NODE_EVENTS, text: exactly(node.id), count: 6 }),

@@ -24,13 +24,13 @@ const viewOf = (subject) => (subject === 'service' ? 'services' : ['partitions',
 /** @param {Subject} one */
 const isAboutQuorum = ({ subject }) => ['leader', 'voters', 'engine'].includes(subject);
 
-/** A sink's controls and dead letters are in the web UI of its own node. @param {string} finding */
+/** A sink's controls are in the web UI of its own node, but every node shows its dead letters. @param {string} finding */
 function sinkLink(finding) {
   const [, name, id] = /^sink (\S+) of (\S+) /.exec(finding) ?? [];
   const node = members().data?.nodes.find((one) => one.id === id);
   if (!node) return null;
   const place = href(['sinks', name]);
-  return [' ', h('a', { href: id === status().data?.node.id ? place : pageAt(node, place) }, `Open sink ${name}`)];
+  return [' ', h('a', { href: id === status().data?.node.id || finding.includes(' dead letter') ? place : pageAt(node, place) }, `Open sink ${name}`)];
 }
 
 /**

@@ -30,7 +30,7 @@ function summaries(all) {
 }
 
 /** `outdated`: the results of the checks are the last ones of a node that is silent or down. @param {Instance[]} instances */
-function withNodeHealth(instances) {
+export function withNodeHealth(instances) {
   const silent = new Set(silentNodes());
   return instances.map((row) => ({
     ...row, outdated: silent.has(row.node) || /^its node (is down|has left)$/.test(row.problem),
