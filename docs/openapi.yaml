@@ -1594,7 +1594,7 @@ paths:
           schema: {$ref: '#/components/schemas/EventSeq'}
         - name: types
           in: query
-          description: Only events of these types. If all are among `history.older.types`, the request reaches back beyond `events.retain`.
+          description: Only events of these types. If all are among `history.older_types`, the request reaches back beyond `events.retain`.
           explode: false
           schema: {type: array, items: {$ref: '#/components/schemas/EventType'}}
         - {name: wait, in: query, description: 'How long a poll waits for an event, 0s to 5m', schema: {type: string, default: 30s}}
@@ -4806,14 +4806,9 @@ components:
           properties:
             seq: {$ref: '#/components/schemas/EventSeq'}
             timestamp: {type: string, format: date-time}
-            older:
-              description: From this earlier event on, the events of `types` are retained. Absent if there is none.
-              type: object
-              required: [seq, timestamp, types]
-              properties:
-                seq: {$ref: '#/components/schemas/EventSeq'}
-                timestamp: {type: string, format: date-time}
-                types: {type: array, items: {$ref: '#/components/schemas/EventType'}}
+            older_seq: {$ref: '#/components/schemas/EventSeq', description: 'From this earlier event on, the events of `older_types` are retained. Absent if there is none.'}
+            older_timestamp: {type: string, format: date-time}
+            older_types: {type: string, description: 'They are separated by commas, as in `types`.'}
     EventType:
       enum:
         - node_join

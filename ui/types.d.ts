@@ -123,4 +123,4 @@ interface Resent { sent: number; left: number; nodes: LetterHolder[]; last?: num
 /** The other fields depend on the type: docs/reference/events.md. */
 interface ClusterEvent { seq: number; type: string; timestamp: string; by?: string; [field: string]: any }
 interface EventPage { events: ClusterEvent[]; last_seq: number; oldest_seq: number; history?: EventHistory }
-interface EventHistory { seq: number; timestamp: string; older?: { seq: number; timestamp: string; types: string[] } }
+interface EventHistory { seq: number; timestamp: string; older_seq?: number; older_timestamp?: string; older_types?: string }

@@ -44,10 +44,10 @@ Wish wishOf(const Arguments& arguments) {
 }
 
 // Returns the wanted types among those that the cluster retains beyond `events.retain`, separated by commas.
-std::string olderTypesIn(const JsonBody& older, const std::string& wanted) {
+std::string olderTypesIn(const JsonBody& history, const std::string& wanted) {
   const std::vector<std::string> words = splitTrimmed(wanted, ',');
   std::string types;
-  for (const std::string& type : older.texts("types"))
+  for (const std::string& type : splitTrimmed(history.text("older_types").value_or(""), ','))
     if (wanted.empty() || std::ranges::contains(words, type)) types += (types.empty() ? "" : ",") + type;
   return types;
 }
@@ -110,8 +110,7 @@ class Follower {
   // Passes the events up to `last`, and prints those of them that are retained longer than the others.
   void printOlderUpTo(std::uint64_t last) {
     const auto history = bounds().object("history");
-    const auto older = history ? history->object("older") : std::nullopt;
-    const std::string types = older ? olderTypesIn(*older, wish_.types) : "";
+    const std::string types = history ? olderTypesIn(*history, wish_.types) : "";
     while (!types.empty() && since_ < last) {
       const http::ClientAnswer answer = reader_.get(target(types));
       if (answer.status == 410)
@@ -129,18 +128,17 @@ class Follower {
     const auto history = now.object("history");
     if ((history ? history->requiredNumber("seq") : oldest) == 1) return;  // Nothing was ever dropped.
     if (!history) return say("the history begins with event " + std::to_string(oldest), Tone::Faint);
-    const auto older = history->object("older");
-    const bool hasOlder = older && !olderTypesIn(*older, wish_.types).empty();
-    std::string text = "the history begins with " + placeOf(hasOlder ? *older : *history);
-    if (hasOlder && older->requiredNumber("seq") < oldest)
+    const bool hasOlder = !olderTypesIn(*history, wish_.types).empty();
+    std::string text = "the history begins with " + placeOf(*history, hasOlder ? "older_" : "");
+    if (hasOlder && history->requiredNumber("older_seq") < oldest)
       text += "; before " + placeOf(*history) + ", it has only the events of nodes, rebalances and operators";
     say(text, Tone::Faint);
   }
 
-  std::string placeOf(const JsonBody& start) const {
-    const std::string stamp = cell(start, "timestamp");
+  std::string placeOf(const JsonBody& history, const std::string& prefix = "") const {
+    const std::string stamp = cell(history, (prefix + "timestamp").c_str());
     const auto time = session_.forPeople() ? timeOf(stamp) : std::nullopt;
-    return "event " + cell(start, "seq") + " at " +
+    return "event " + cell(history, (prefix + "seq").c_str()) + " at " +
            (time ? clockTimeOf(*time, std::chrono::system_clock::now()) : stamp);
   }
 

@@ -231,6 +231,11 @@ TEST_P(Clients, IsNotifiedOfEventsThatAreNotKeptAnyMore) {
     ASSERT_EQ(event->optValue<std::uint64_t>("seq", 0), ++last) << text(event);
   }
   EXPECT_RESPONSE(client, R"({"do":"next","wait_ms":0})", R"({"type":null})");
+
+  // A reader that begins now gets a response that also describes the older events.
+  const auto newcomer = clientOf({node.address()});
+  EXPECT_RESPONSE(newcomer, R"({"do":"follow"})", R"({"ok":true})");
+  EXPECT_RESPONSE(newcomer, R"({"do":"next","wait_ms":0})", R"({"type":null})");
 }
 
 TEST_P(Clients, SaysWhetherAChangeMayHaveHappenedWhenNoNodeResponds) {

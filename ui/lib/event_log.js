@@ -19,7 +19,7 @@ export const MAP_EVENTS = [...NODE_EVENTS, ...REBALANCE_EVENTS, ...PARTITION_EVE
 const searches = new Map();
 
 /** The types of a filter that the node retains longer than the others. @param {string[]} types none: all @param {EventHistory} [history] */
-export const olderTypes = (types, history) => history?.older?.types.filter((type) => !types.length || types.includes(type)) ?? [];
+export const olderTypes = (types, history) => history?.older_types?.split(',').filter((type) => !types.length || types.includes(type)) ?? [];
 
 /** @param {string[]} types @param {Fits} fits @param {number} since @param {number} until @param {AbortSignal} signal */
 async function between(types, fits, since, until, signal) {
@@ -42,7 +42,7 @@ async function between(types, fits, since, until, signal) {
 async function* backwards({ types = [], count }, fits, { oldest_seq: oldest, history }, since, until, signal) {
   const parts = [{ types, first: oldest, maxStep: MAX_STEP }];
   const older = olderTypes(types, history);
-  if (history?.older && older.length) parts.push({ types: older, first: history.older.seq, maxStep: Infinity });
+  if (history?.older_seq && older.length) parts.push({ types: older, first: history.older_seq, maxStep: Infinity });
   for (const part of parts) {
     for (let floor = Math.max(since, part.first - 1), step = count, margin = 1; until > floor;) {
       const from = Math.max(floor, until - step);

@@ -95,9 +95,8 @@ export function historyNote({ history, searched }, types = []) {
   if (searched) return h('div.loading', {}, `Still searching, ${count(searched, 'event')} back…`);
   if (!history) return null;
   const older = olderTypes(types, history);
-  const first = (older.length > 0 && history.older) || history;
-  const isMixed = first !== history && (!types.length || types.some((type) => !older.includes(type)));
-  return h('p.history.faint', {}, 'The history begins at ', clock(first.timestamp), '.',
+  const isMixed = older.length > 0 && (!types.length || types.some((type) => !older.includes(type)));
+  return h('p.history.faint', {}, 'The history begins at ', clock((older.length > 0 && history.older_timestamp) || history.timestamp), '.',
     isMixed && [' Before ', clock(history.timestamp), ', it has only the events of nodes, rebalances and operators.']);
 }
 

@@ -28,20 +28,17 @@ Response page(const ClusterState& state, const EventCursor& cursor, const std::v
   return response;
 }
 
+// The object must stay flat: the C++ client takes every object or array at that depth for an event.
 std::string historyJson(const ClusterState& state) {
+  const auto timeOf = [&](EventSeq seq) { return rfc3339(findRetainedEvent(state, seq)->stamp); };
   JsonText json;
-  const auto beginAt = [&](EventSeq seq) {
-    json.beginObject().field("seq", seq.value);
-    json.field("timestamp", rfc3339(findRetainedEvent(state, seq)->stamp));
-  };
-  beginAt(state.oldestEvent());
+  json.beginObject().field("seq", state.oldestEvent().value).field("timestamp", timeOf(state.oldestEvent()));
   if (!state.olderEvents.empty()) {
-    json.key("older");
-    beginAt(oldestRareEvent(state));
-    json.key("types").beginArray();
+    std::string types;
     for (std::size_t type = 0; type < eventTypes().size(); ++type)
-      if (isRareEvent(type)) json.string(eventTypes()[type]);
-    json.endArray().endObject();
+      if (isRareEvent(type)) types.append(types.empty() ? "" : ",").append(eventTypes()[type]);
+    const EventSeq older = oldestRareEvent(state);
+    json.field("older_seq", older.value).field("older_timestamp", timeOf(older)).field("older_types", types);
   }
   return json.endObject().take();
 }

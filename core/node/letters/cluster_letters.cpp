@@ -6,6 +6,8 @@
 #include <map>
 #include <utility>
 
+#include "base/json_body.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -70,6 +72,13 @@ facade::Answer<MergedLetters> merge(const facade::LetterRange& range, std::uint6
   return page;
 }
 
+// The search spares the loop from parsing other letters, which may be large.
+bool isGap(const MergedLetters::Letter& letter) {
+  if (!letter.json.contains(R"("type":"gap")")) return false;
+  const auto event = JsonBody(letter.json).object("event");
+  return event && event->isText("type") && event->text("type") == "gap";
+}
+
 std::optional<facade::Failure> refusalOf(const facade::ResendRequest& request, const MergedLetters& page) {
   const std::string silence = describeSilence(page.holders);
   if (request.single) {
@@ -119,11 +128,13 @@ void ClusterLetters::resend(const facade::ResendRequest& request,
          if (!listed) return done(listed.failure());
          MergedLetters& page = listed.value();
          if (const auto refusal = refusalOf(request, page)) return done(*refusal);
+         // A gap can never be resent, so it must not hold up the letters after it.
+         if (!request.single) std::erase_if(page.letters, isGap);
          const auto round = std::make_shared<Round>(request, std::move(page.letters), now_() + kRoundTime,
                                                     facade::ResendReport{}, done);
          round->report.holders = std::move(page.holders);
          // The next round begins at the same event, so a node that was silent sends its older letters first.
-         if (!request.single) round->report.next = from;
+         if (!request.single) round->report.next = round->letters.empty() ? page.next : from;
          round->isLast = !page.next;
          sendFrom(round, 0);
        });

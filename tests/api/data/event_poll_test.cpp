@@ -23,8 +23,8 @@ class EventPolls : public EventsTest {
     EXPECT_TRUE(eventually([&] { return server_.stats().waiting > before; }));
     return client;
   }
-  std::string startAt(std::uint64_t seq) const {
-    return "\"seq\":" + std::to_string(seq) + ",\"timestamp\":\"" +
+  std::string startAt(std::uint64_t seq, const std::string& prefix = "") const {
+    return "\"" + prefix + "seq\":" + std::to_string(seq) + ",\"" + prefix + "timestamp\":\"" +
            rfc3339(findRetainedEvent(*cluster_.state(), EventSeq(seq))->stamp) + "\"";
   }
 };
@@ -163,9 +163,9 @@ TEST_F(EventPolls, RareTypesReachBackBeyondTheWindow) {
 TEST_F(EventPolls, WithoutSinceTheAnswerSaysWhereBothHistoriesBegin) {
   cluster_.upgrade();
   forgetHistory();
-  const std::string history = ",\"history\":{" + startAt(oldest()) + ",\"older\":{" + startAt(1) +
-                              R"(,"types":["node_join","node_rejoin","node_leave","rebalance_start",)"
-                              R"("rebalance_complete","leader_change","admin_action"]}}})";
+  const std::string history = ",\"history\":{" + startAt(oldest()) + "," + startAt(1, "older_") +
+                              R"(,"older_types":"node_join,node_rejoin,node_leave,rebalance_start,)"
+                              R"(rebalance_complete,leader_change,admin_action"}})";
   EXPECT_THAT(get("/v1/events").body,
               testing::EndsWith("\"oldest_seq\":" + std::to_string(oldest()) + history));
   EXPECT_THAT(get("/v1/events?types=node_leave").body, testing::EndsWith("\"oldest_seq\":1" + history));

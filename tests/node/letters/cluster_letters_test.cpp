@@ -29,7 +29,8 @@ class FakeLetterHolders final : public LetterHolders {
   std::map<std::string, std::set<std::uint64_t>> stored;  // A node without an entry lacks the sink.
   std::set<std::string> silent;
   std::map<std::uint64_t, Status> refused;
-  std::uint64_t pageSize = 100;  // A real node ends a page early when its letters are large.
+  std::map<std::uint64_t, std::string> texts;  // Other letters are empty objects.
+  std::uint64_t pageSize = 100;                // A real node ends a page early when its letters are large.
   bool leaderScope = true;
   std::vector<std::string> delivered;
   std::deque<std::function<void()>> waiting;
@@ -48,7 +49,7 @@ class FakeLetterHolders final : public LetterHolders {
     LetterAnswer response{.total = own.size(), .leaderScope = leaderScope};
     auto seq = own.lower_bound(request.seq.value);
     for (; seq != own.end() && response.letters.size() < std::min(request.limit, pageSize); ++seq)
-      response.letters.push_back({EventSeq(*seq), "{}"});
+      response.letters.push_back({EventSeq(*seq), texts.contains(*seq) ? texts[*seq] : "{}"});
     if (seq != own.end()) response.next = EventSeq(*seq);
     return response;
   }
@@ -157,6 +158,19 @@ TEST_F(ClusterLettersTest, SendsOnlyTheNamedEventAndNoDamagedLetter) {
   EXPECT_THAT(holders_.delivered, ElementsAre("b2"));
   EXPECT_EQ(resend().value().holders.at(0).total, 1U);
   EXPECT_THAT(holders_.delivered, ElementsAre("b2", "b3"));
+}
+
+TEST_F(ClusterLettersTest, PassesOverGapsEvenIfTheyFillAPage) {
+  holders_.stored = {{"a", {1, 2, 3, 5}}, {"b", {4, 6}}};
+  for (const std::uint64_t gap : {1U, 2U, 5U}) {
+    holders_.texts[gap] = R"({"event":{"type":"gap"}})";
+    holders_.refused[gap] = Status::Conflict;
+  }
+  holders_.texts[4] = R"({"event":{"type":"service_change","meta":{"type":"gap"}}})";
+  holders_.pageSize = 2;
+  for (EventSeq from(1); from;) from = resend({{"audit", {}, from}}).value().next;
+  EXPECT_THAT(holders_.delivered, ElementsAre("a3", "b4", "b6"));
+  EXPECT_TRUE(resend({{"audit", {}, EventSeq(5)}, true}).value().failed);
 }
 
 TEST_F(ClusterLettersTest, TellsAnUnknownSinkOrNodeFromASilentOne) {
