@@ -20,6 +20,7 @@ stories('History', {
     const { seq } = await eventually('the node is down', async () => (await leaves())[0]);
     nodes.launch(victim);
     await eventually('the node is back', async () => (await nodes.get(`/v1/nodes/node-${victim}`)).status === 'active');
+    await nodes.settled(); // The writes must be the newest events.
     await flood(nodes, 100);
     assert.ok((await nodes.get('/v1/events')).oldest_seq > seq);
 
