@@ -138,6 +138,8 @@ void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Cha
 void takeOutput(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Change& change) {
   const ServiceCheck* present = findCheck(step.state, node, change.check);
   if (present == nullptr || present->status != change.status || present->output == change.output) return;
+  // The service has started again since this result. Its first new result arrives as a change of status.
+  if (present->output == kNoResultYet && change.status != CheckStatus::Passing) return;
   const std::string& id = *step.state.serviceIndex.byCheck.find(keyOnNode(node, change.check));
   const ServicePointer before = *step.state.services.find(keyOnNode(node, id));
   ServiceRecord service = *before;

@@ -1,6 +1,7 @@
 // A check's new output without a new status reaches readers, and changes nothing else.
 #include "cluster/model/services.hpp"
 #include "cluster/quota/quota_fixture.hpp"
+#include "services/spec/no_result.hpp"
 
 namespace clusterkit {
 namespace {
@@ -52,6 +53,16 @@ TEST_F(CheckOutputs, AreSkippedAfterTheStatusHasChangedOrTheCheckIsGone) {
   EXPECT_EQ(findCheck(state(), "node-2", "a")->status, CheckStatus::Critical);
   EXPECT_EQ(findCheck(state(), "node-2", "a")->output, "refused");
   EXPECT_EQ(changedAt(state(), "web"), failedAt);
+}
+
+TEST_F(CheckOutputs, AreSkippedWhileTheCheckAwaitsItsFirstResult) {
+  foundSmall();
+  ServiceRecord service = serviceOf("node-2", "a");
+  service.checks[0].status = CheckStatus::Critical;
+  service.checks[0].output = kNoResultYet;
+  must(RegisterService{service});
+  must(outputOf("a", CheckStatus::Critical, "late"));
+  EXPECT_EQ(findCheck(state(), "node-2", "a")->output, kNoResultYet);
 }
 
 TEST_F(CheckOutputs, AreRefusedIfInvalidOrBeforeTheUpgradeIsFinished) {
