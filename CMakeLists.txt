@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(ClusterKit VERSION 0.8.0 LANGUAGES C CXX)
+project(ClusterKit VERSION 0.9.0 LANGUAGES C CXX)
 # First: the project around this one may have modules of the same names.
 list(PREPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(Surroundings)

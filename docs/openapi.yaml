@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: ClusterKit
-  version: 0.8.0
+  version: 0.9.0
   summary: Who owns which key, who is alive, and what the cluster agreed on.
   license: {name: MIT, identifier: MIT}
   description: |
@@ -3539,7 +3539,7 @@ components:
           properties:
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             transport_address: {type: string}
-            version: {type: string, description: 'Version and feature level: `0.8.0+level.8`'}
+            version: {type: string, description: 'Version and feature level: `0.9.0+level.8`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
             drain_waits_for: {type: string, description: 'What a drain waits for, and the remedy'}
@@ -3593,7 +3593,7 @@ components:
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
             voter: {type: boolean, default: true, description: 'With false, the node gets no vote'}
-            version: {type: string, description: 'Version and feature level: `0.8.0+level.8`. A level below that of the cluster is refused.'}
+            version: {type: string, description: 'Version and feature level: `0.9.0+level.8`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:

@@ -58,7 +58,7 @@ TEST_F(ConsulWords, NomadFindsAllThatItReadsOfTheAgent) {
   EXPECT_EQ(self.requiredObject("DebugConfig").scalar("GRPCPort"), "-1");
   EXPECT_EQ(self.requiredObject("Member").requiredObject("Tags").text("segment"), "");
   EXPECT_EQ(self.requiredObject("Stats").requiredObject("serf_lan").text("members"), "3");
-  EXPECT_EQ(fieldIn(bodyOf("agent/members"), "build"), "1.8.0:clusterkit-0.8.0");
+  EXPECT_EQ(fieldIn(bodyOf("agent/members"), "build"), "1.8.0:clusterkit-0.9.0");
 }
 
 }  // namespace

@@ -22,11 +22,11 @@ class UpgradeApi : public ApiTest {
 };
 
 TEST_F(UpgradeApi, ShowsWhichNodesAreOlderAndFinishesOnlyWithoutThem) {
-  restart(1, "0.8.0+level.8");
-  restart(2, "0.8.0+level.8");
+  restart(1, "0.9.0+level.8");
+  restart(2, "0.9.0+level.8");
   const std::string before = R"({"level":7,"possible":7,"newest":8,"nodes":[)"
-                             R"({"id":"node-1","version":"0.8.0+level.8","level":8,"status":"active"},)"
-                             R"({"id":"node-2","version":"0.8.0+level.8","level":8,"status":"active"},)"
+                             R"({"id":"node-1","version":"0.9.0+level.8","level":8,"status":"active"},)"
+                             R"({"id":"node-2","version":"0.9.0+level.8","level":8,"status":"active"},)"
                              R"({"id":"node-3","version":"0.8.0+level.7","level":7,"status":"active"}]})";
   EXPECT_EQ(get("/v1/upgrade").body, before);
   const RawResponse early = post("/v1/upgrade/finish");
@@ -34,7 +34,7 @@ TEST_F(UpgradeApi, ShowsWhichNodesAreOlderAndFinishesOnlyWithoutThem) {
   EXPECT_THAT(early.body,
               HasSubstr("the upgrade cannot be finished: upgrade or remove node-3 (0.8.0+level.7)"));
   EXPECT_EQ(get("/v1/upgrade").body, before);
-  restart(3, "0.8.0+level.8");
+  restart(3, "0.9.0+level.8");
   EXPECT_THAT(post("/v1/upgrade/finish").body, HasSubstr(R"({"level":8,"possible":8,"newest":8,)"));
   EXPECT_EQ(post("/v1/upgrade/finish").status, 200) << "nothing is left to do";
 }

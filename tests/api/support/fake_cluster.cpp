@@ -157,7 +157,7 @@ void FakeCluster::applyAtNextBarrier(CommandBody body) {
 void FakeCluster::upgrade() {
   for (const std::uint64_t number : {1u, 2u, 3u}) {
     NodeSpec spec = specOf(number);
-    spec.version = versionWithLevel("0.8.0", kNewestLevel);
+    spec.version = versionWithLevel("0.9.0", kNewestLevel);
     apply(UpdateNode{spec});
   }
   apply(RaiseLevel{kNewestLevel});
