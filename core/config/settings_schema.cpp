@@ -7,7 +7,8 @@ namespace clusterkit {
 namespace {
 
 SectionSchema pluginSection(const std::string& kind) {
-  return {kind, false, SectionOwner::Plugin, "Options of the " + kind + " plugin.", {}};
+  const std::string name = kind == "store" ? "storage" : kind;
+  return {kind, false, SectionOwner::Plugin, "Options of the " + name + " plugin.", {}};
 }
 
 }  // namespace

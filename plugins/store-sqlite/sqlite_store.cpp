@@ -8,7 +8,7 @@ namespace clusterkit::sqlite {
 
 const ck_option SqliteStore::options[] = {
     choiceOption("synchronous", "full|normal", "full",
-                 "full: every commit survives power loss. normal: much faster, but a power cut may take back "
+                 "full: every commit survives power loss. normal: faster, but a power cut may lose "
                  "acknowledged writes and votes; only for tests"),
     option("checkpoint_pages", CK_TYPE_INT, "8000",
            "pages of 4 KiB that the write-ahead log may hold before an idle moment is used to empty it", 100,

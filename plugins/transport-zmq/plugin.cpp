@@ -2,4 +2,4 @@
 #include "zmq_transport.hpp"
 
 CK_TRANSPORT(clusterkit::zmq::ZmqTransport, "zmq", CLUSTERKIT_VERSION,
-             "Messages between nodes over ZeroMQ, with CURVE keys if wanted", 0);
+             "Messages between nodes over ZeroMQ, optionally encrypted with CURVE", 0);

@@ -1,5 +1,7 @@
 #include "config/config_sample.hpp"
 
+#include <algorithm>
+
 #include "config/settings_schema.hpp"
 #include "host/loader/plugin_help.hpp"
 
@@ -46,6 +48,24 @@ SectionSample sampleOf(const SectionSchema& schema, std::string_view pluginHelp)
   return sample;
 }
 
+// Most keys of [check.NAME] are those of [service.NAME], so the reference only names them.
+std::string checkTable(const SectionSchema& schema) {
+  SectionSample sample = sampleOf(schema, helpInIni);
+  const auto& ofService = findSection("service")->rows;
+  sample.rows.clear();
+  std::string shared;
+  for (const ck_option& row : schema.rows) {
+    const bool isShared = std::ranges::any_of(ofService, [&](const ck_option& other) {
+      return std::string_view(other.name) == row.name && std::string_view(other.help) == row.help;
+    });
+    if (isShared)
+      shared += (shared.empty() ? "`" : ", `") + std::string(row.name) + "`";
+    else
+      sample.rows.push_back(row);
+  }
+  return markdownTable(sample) + "\nThese keys are as in [`[service.NAME]`](#servicename): " + shared + ".\n";
+}
+
 }  // namespace
 
 std::string sampleIni() {
@@ -83,8 +103,10 @@ std::string referencePage() {
       "* `restart`: when the node restarts.\n"
       "* `cluster`: only in a new cluster. A running cluster keeps\n"
       "  [its own settings](../operate/manage.md#cluster-settings).\n";
-  for (const auto& schema : settingsSchema())
-    if (!schema.rows.empty()) out += "\n" + markdownTable(sampleOf(schema, helpInIni));
+  for (const auto& schema : settingsSchema()) {
+    if (schema.rows.empty()) continue;
+    out += "\n" + (schema.kind == "check" ? checkTable(schema) : markdownTable(sampleOf(schema, helpInIni)));
+  }
   return out;
 }
 

@@ -22,16 +22,15 @@ constexpr SectionKey<NodeSettings> kNodeKeys[] = {
                           "Share of the partitions relative to other nodes; 0 owns nothing", 0, 1'000'000))),
     into<&NodeSettings::voter>(reloadable(
         option("voter", CK_TYPE_BOOL, "true",
-               "Whether this node may vote. With false, as for an application host, it gets no vote and does "
-               "not bootstrap a cluster; a voter keeps its vote until the cluster can spare it. No effect "
-               "with etcd"))),
+               "With false, this node gets no vote and does not bootstrap a cluster; a voter keeps its vote "
+               "until the cluster can spare it. No effect with etcd"))),
     into<&NodeSettings::leaveOnStop>(reloadable(
         option("leave_on_stop", CK_TYPE_BOOL, "false",
                "A clean stop moves the partitions to other nodes and takes this node out of the cluster"))),
     into<&NodeSettings::leaveTimeout>(reloadable(option(
         "leave_timeout", CK_TYPE_DURATION, "5s",
-        "Timeout for leave_on_stop. Other nodes must copy the data within this time. After it the node "
-        "stops, and stays a member if it still has partitions or a vote",
+        "Timeout for leave_on_stop, including the copying of data; a node that still has partitions or a "
+        "vote then stops but stays a member",
         100 * kMillisecond, kHour))),
     into<&NodeSettings::sinkBacklog>(option("sink_backlog", CK_TYPE_SIZE, "1GiB",
                                             "Disk space for each sink's undelivered events; 0: none", 0,

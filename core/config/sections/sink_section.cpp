@@ -47,15 +47,13 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
     reloadable(choiceOption("isolation", "inline|process", "inline",
                             "Where the plugin runs: inside the node, or in a separate process whose crash "
                             "does not affect the node")),
-    into<&SinkSettings::isolationMemory>(reloadable(option(
-        "isolation_memory", CK_TYPE_SIZE, "512MiB",
-        "With isolation = process: the process is restarted when it uses more memory than this; 0: no limit",
-        0, 1024 * kGiB))),
-    into<&SinkSettings::isolationFiles>(
-        reloadable(option("isolation_files", CK_TYPE_INT, "1024",
-                          "With isolation = process: the process is restarted when it has more open files "
-                          "and sockets than this; 0: no limit",
-                          0, 1'000'000))),
+    into<&SinkSettings::isolationMemory>(reloadable(
+        option("isolation_memory", CK_TYPE_SIZE, "512MiB",
+               "Memory above which an isolated sink's process is restarted; 0: no limit", 0, 1024 * kGiB))),
+    into<&SinkSettings::isolationFiles>(reloadable(
+        option("isolation_files", CK_TYPE_INT, "1024",
+               "Open files and sockets above which an isolated sink's process is restarted; 0: no limit", 0,
+               1'000'000))),
 };
 
 std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options) {

@@ -11,12 +11,17 @@ namespace {
 
 bool isRequired(const ck_option& row) { return (row.flags & CK_OPTION_REQUIRED) != 0; }
 
-// "How often to ask (10ms to 1m). Required."
-std::string explain(const ck_option& row) {
+// "How often to ask (10ms to 1m)"
+std::string helpWithHint(const ck_option& row) {
   const std::string hint = allowedHint(row);
   std::string text = row.help;
-  if (!text.empty() && text.back() == '.') text.pop_back();
-  text += (hint.empty() ? "" : " (" + hint + ")") + ".";
+  if (text.ends_with('.')) text.pop_back();
+  return hint.empty() ? text : text + " (" + hint + ")";
+}
+
+// "How often to ask (10ms to 1m). Required."
+std::string explain(const ck_option& row) {
+  std::string text = helpWithHint(row) + ".";
   if (isRequired(row)) text += " Required.";
   if ((row.flags & CK_OPTION_RELOADABLE) != 0) text += " Can be reloaded.";
   return oneLine(text);
@@ -102,13 +107,12 @@ std::string xmlSample(const SectionSample& sample) {
 std::string markdownTable(const SectionSample& sample) {
   const std::string name = sample.instance.empty() ? "" : ".NAME";
   std::string out = "## [" + sample.kind + name + "]\n\n" + xmlEscaped(oneLine(sample.about)) + "\n";
-  if (!sample.rows.empty())
-    out += "\n| Key | Default | Allowed | Change | Description |\n| --- | --- | --- | --- | --- |\n";
+  if (!sample.rows.empty()) out += "\n| Key | Default | Change | Description |\n| --- | --- | --- | --- |\n";
   for (const ck_option& row : sample.rows) {
     const std::string fallback = row.fallback != nullptr ? oneLine(row.fallback) : "";
     const std::string shown = isRequired(row) ? "required" : fallback.empty() ? "" : "`" + fallback + "`";
-    out += "| `" + std::string(row.name) + "` | " + shown + " | " + allowedHint(row) + " | " +
-           sample.takenBy(row) + " | " + xmlEscaped(oneLine(row.help)) + " |\n";
+    out += "| `" + std::string(row.name) + "` | " + shown + " | " + sample.takenBy(row) + " | " +
+           xmlEscaped(oneLine(helpWithHint(row))) + " |\n";
   }
   return out;
 }
