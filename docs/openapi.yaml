@@ -831,11 +831,11 @@ paths:
     post:
       tags: [nodes]
       operationId: reportStoreStart
-      summary: Reports that the store beside the node has started, with `handoff = safe`
+      summary: Reports that the application store beside the node has started, with `handoff = safe`
       parameters:
         - name: complete
           in: query
-          description: Whether the store has every write that it ever took
+          description: Whether the application store has every write that it ever took
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -844,7 +844,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/OwnedPartitions'}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`foreign_data`: the data of the store is of another cluster.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`foreign_data`: the application store has the data of another cluster.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/nodes/{id}/store/heartbeat:
@@ -864,7 +864,7 @@ paths:
                 run: {$ref: '#/components/schemas/StoreRun'}
       responses:
         '200':
-          description: When this differs from the last response, the store reads the owners again.
+          description: When this differs from the last response, the application store reads the owners again.
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -883,7 +883,7 @@ paths:
     post:
       tags: [nodes]
       operationId: reportStoreFailure
-      summary: Reports that the store cannot write. Its next start ends that
+      summary: Reports that the application store cannot write. Its next start ends that
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -900,8 +900,8 @@ paths:
                 closing:
                   type: boolean
                   description: >-
-                    The store is being closed. It hands its primaries over, but stays in sync until a primary reports it or its heartbeats time out.
-                    This gets 409 while another store is `failing` on a node that is up.
+                    The application store is being closed. It hands its primaries over, but stays in sync until a primary reports it or its heartbeats time out.
+                    This gets 409 while another application store is `failing` on a node that is up.
       responses:
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -913,7 +913,7 @@ paths:
     post:
       tags: [nodes]
       operationId: reportOwnerSync
-      summary: A primary reports that the store beside this node does not take its writes, or has recovered
+      summary: A primary reports that the application store beside this node does not take its writes, or has recovered
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -937,7 +937,7 @@ paths:
     get:
       tags: [nodes]
       operationId: listStores
-      summary: The stores of applications, with `handoff = safe`, and what is wrong with them
+      summary: The application stores, with `handoff = safe`, and what is wrong with them
       responses:
         '200': {$ref: '#/components/responses/Stores'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -957,7 +957,7 @@ paths:
         - $ref: '#/components/parameters/KnownIndex'
       responses:
         '200': {$ref: '#/components/responses/Stores'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no store has reported such data.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no application store has reported such data.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -2148,7 +2148,7 @@ paths:
         - *serviceNode
         - $ref: '#/components/parameters/InstanceRun'
         - {name: check, in: query, description: The id of the check; needed if several have a `ttl`, schema: {type: string}}
-        - {name: note, in: query, description: Becomes the `output` of the check when its status changes, schema: {type: string}}
+        - {name: note, in: query, description: Becomes the `output` of the check, schema: {type: string}}
       responses: &reported
         '200':
           description: The cluster knows the status.
@@ -2956,7 +2956,7 @@ components:
       in: header
       description: >-
         A random number, not 0, that identifies the process. An instance that several processes have registered with the same address and
-        port stays until the last of them deregisters. It has no effect below feature level 8.
+        port stays until the last of them deregisters.
       schema: {type: string, pattern: '^[0-9a-fA-F]{1,16}$'}
     IfNoneMatch: {name: If-None-Match, in: header, description: '`ETag` of the response that the client has', schema: {type: string}}
 
@@ -3021,7 +3021,7 @@ components:
         X-ClusterKit-Lock-Index: {$ref: '#/components/headers/LockIndex'}
       content: {application/json: {schema: {$ref: '#/components/schemas/WrittenValue'}}}
     Stores:
-      description: The stores.
+      description: The application stores.
       headers:
         X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
         X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -3119,7 +3119,7 @@ components:
                           - no_administrator  # nobody could open access again
                           - name_taken  # by another service
                           - not_waiting
-                          - foreign_data  # the store has the data of another cluster
+                          - foreign_data  # the application store has the data of another cluster
                           - rebalance_running
                           - rebalance_paused
                           - stale_plan
@@ -3763,7 +3763,7 @@ components:
             properties: {node: {$ref: '#/components/schemas/NodeId'}, handoff: {$ref: '#/components/schemas/LogIndex'}}
         waits_for: &waitsFor
           $ref: '#/components/schemas/NodeIds'
-          description: 'Only while no in-sync owner serves. The partition waits for the stores of these nodes. Empty: for the operator, or a merge.'
+          description: 'Only while no in-sync owner serves. The partition waits for the application stores of these nodes. Empty: for the operator, or a merge.'
         merge_from: &mergeFrom {$ref: '#/components/schemas/NodeIds', description: 'Only while no owner is in sync: the owner that is catching up copies from all of these.'}
         out_of_sync: &outOfSync {$ref: '#/components/schemas/NodeIds', description: Owners that live and do not take the writes of the primary}
         in_sync: &inSync {$ref: '#/components/schemas/NodeIds', description: 'With data hooks, unless the partition is at rest: the owners that have every confirmed write'}
@@ -3830,17 +3830,17 @@ components:
               - foreign  # its data is of another cluster
               - removed  # its node was removed with last copies
           start: {$ref: '#/components/schemas/LogIndex', description: 'Of its last start; 0: none'}
-          hooks: {type: boolean, description: Present if the store is a server with copy hooks}
+          hooks: {type: boolean, description: Present if the application store is a server with copy hooks}
           run: {$ref: '#/components/schemas/Hex64'}
           problem: {type: string}
-    StoreRun: {type: string, pattern: '^[0-9a-fA-F]{1,16}$', description: A random number for each process of a store; not 0}
+    StoreRun: {type: string, pattern: '^[0-9a-fA-F]{1,16}$', description: A random number for each process of an application store; not 0}
     StoreStart:
       type: object
       description: docs/develop/sharded-store.md explains it.
       properties:
         run: {$ref: '#/components/schemas/StoreRun', description: Required with any other field}
         cluster: {$ref: '#/components/schemas/Hex64', description: The start applies only in this cluster.}
-        after: {$ref: '#/components/schemas/LogIndex', description: It applies only if this is the last start of the store.}
+        after: {$ref: '#/components/schemas/LogIndex', description: It applies only if this is the last start of the application store.}
         partition_count: {$ref: '#/components/schemas/Count', description: Of the cluster that the marks were written in}
         nodes: {$ref: '#/components/schemas/NodeIds'}
         marks:
@@ -4402,7 +4402,7 @@ components:
           properties: {version: {$ref: '#/components/schemas/Version'}}
     AccessRule:
       type: string
-      description: '`AREA=read` or `AREA=write`, which includes `read`. Values, groups and, from feature level 8, services may have a prefix: `values:app/=write`.'
+      description: '`AREA=read` or `AREA=write`, which includes `read`. Values, groups and services may have a prefix: `values:app/=write`.'
       pattern: '^(nodes|values(:.+)?|services(:.+)?|events|snapshots|admin|groups(:.+)?)=(read|write)$'
     AccessRules: {type: array, items: {$ref: '#/components/schemas/AccessRule'}}
     AccessMode:
@@ -4440,7 +4440,7 @@ components:
           type: string
           description: >-
             With `replace`, the former secrets keep working for this time, with the new permissions, but not beyond their own expiry.
-            At most four can be valid at once. It needs feature level 8.
+            At most four can be valid at once.
     Token:
       type: object
       required: [name, rules, created_at, created_by, expires_at, expired]
@@ -4603,7 +4603,7 @@ components:
             nodes: {$ref: '#/components/schemas/Count'}
             health: {$ref: '#/components/schemas/HealthStatus'}
             feature_level: {$ref: '#/components/schemas/Count'}
-            migrating: {type: boolean, description: 'Present below feature level 7. Most routes then respond with 503 `not_ready`.'}
+            migrating: {type: boolean, description: 'Present while the cluster migrates its data. Most routes then respond with 503 `not_ready`.'}
         last_sync: {$ref: '#/components/schemas/LastSync'}
         age_ms: *age
         uptime_ms: {type: integer, format: int64}
