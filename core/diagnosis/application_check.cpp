@@ -177,7 +177,7 @@ void addKeptData(const ClusterResponse& cluster, Subject& subject) {
                          adoptAdvice(node));
     else if (keepsOutdatedCopies(cluster, node))
       subject.summary += "; " + server + " keeps outdated copies of " + count(kept, "partition") +
-                         " (docs/concepts/replication.md)";
+                         " (docs/reference/failover.md)";
     else if (kept > 0)
       subject.addWarning(server + " keeps " + count(kept, "partition") +
                          " that nobody has copied from it: " + adoptAdvice(node));
