@@ -22,9 +22,7 @@ std::string readSecretFile(const std::filesystem::path& path) {
   secret.resize(static_cast<std::size_t>(file.gcount()));
   if (secret.size() > kLargestSecretFile) throw std::invalid_argument("has more than 64KiB");
   // A key of random bytes may begin as UTF-16 does, but holds no zero byte.
-  if (hasUtf16Mark(secret) && secret.contains('\0'))
-    throw std::invalid_argument("is in UTF-16; save it as UTF-8");
-  secret = withoutUtf8Mark(secret);
+  secret = hasUtf16Mark(secret) && secret.contains('\0') ? decodeText(secret) : withoutUtf8Mark(secret);
   while (!secret.empty() && (secret.back() == '\n' || secret.back() == '\r')) secret.pop_back();
   if (secret.empty()) throw std::invalid_argument("is empty");
   if (secret.find('\0') != std::string::npos) throw std::invalid_argument("holds a zero byte");

@@ -142,15 +142,13 @@ TEST_F(SecretFiles, ASecretMayStandInAFileBesideTheConfiguration) {
   EXPECT_EQ(from({{"path", "/p"}, {"key_file", "pass"}}).text("key"), "hush hush");
 }
 
-TEST_F(SecretFiles, AByteOrderMarkIsDroppedAndUtf16IsRefused) {
+TEST_F(SecretFiles, AFileFromWindowsHoldsTheSameSecret) {
   folder_.write("notepad", "\xEF\xBB\xBFhush\r\n");
   EXPECT_EQ(from({{"path", "/p"}, {"key_file", "notepad"}}).text("key"), "hush");
   folder_.write("powershell", std::string("\xFF\xFEh\0u\0s\0h\0\r\0\n\0", 14));
-  EXPECT_THAT(
-      [&] {
-        from({{"path", "/p"}, {"key_file", "powershell"}});
-      },
-      testing::ThrowsMessage<std::exception>(testing::HasSubstr("is in UTF-16; save it as UTF-8")));
+  EXPECT_EQ(from({{"path", "/p"}, {"key_file", "powershell"}}).text("key"), "hush");
+  folder_.write("cut", std::string("\xFF\xFEh\0u", 5));
+  EXPECT_THAT(errorOf([&] { from({{"path", "/p"}, {"key_file", "cut"}}); }), testing::HasSubstr("key_file"));
   folder_.write("random", "\xFF\xFE\x9C\x01");
   EXPECT_EQ(from({{"path", "/p"}, {"key_file", "random"}}).text("key"), "\xFF\xFE\x9C\x01");
 }
