@@ -14,11 +14,11 @@
     <!-- <zone></zone> -->
     <!-- Share of the partitions relative to other nodes; 0 owns nothing (0 to 1000000). Can be reloaded. -->
     <!-- <weight>1</weight> -->
-    <!-- Whether this node may vote. With false, as for an application host, it gets no vote and does not bootstrap a cluster; a voter keeps its vote until the cluster can spare it. No effect with etcd. Can be reloaded. -->
+    <!-- With false, this node gets no vote and does not bootstrap a cluster; a voter keeps its vote until the cluster can spare it. No effect with etcd. Can be reloaded. -->
     <!-- <voter>true</voter> -->
     <!-- A clean stop moves the partitions to other nodes and takes this node out of the cluster. Can be reloaded. -->
     <!-- <leave_on_stop>false</leave_on_stop> -->
-    <!-- Timeout for leave_on_stop. Other nodes must copy the data within this time. After it the node stops, and stays a member if it still has partitions or a vote (100ms to 1h). Can be reloaded. -->
+    <!-- Timeout for leave_on_stop, including the copying of data; a node that still has partitions or a vote then stops but stays a member (100ms to 1h). Can be reloaded. -->
     <!-- <leave_timeout>5s</leave_timeout> -->
     <!-- Disk space for each sink's undelivered events; 0: none (0B to 64GiB). -->
     <!-- <sink_backlog>1GiB</sink_backlog> -->
@@ -128,7 +128,7 @@
   <transport>
   </transport>
 
-  <!-- Options of the store plugin. For the plugin's own keys, see the option plugin-help of clusterkitd, with store.<id> -->
+  <!-- Options of the storage plugin. For the plugin's own keys, see the option plugin-help of clusterkitd, with store.<id> -->
   <store>
   </store>
 
@@ -140,8 +140,8 @@
     <!-- <events></events> -->
     <!-- Services and key prefixes whose events to deliver, such as service:web, key:config/; empty: all. Can be reloaded. -->
     <!-- <subjects></subjects> -->
-    <!-- Whether moves wait for a sink that names partition_change to copy the data; false: it only listens. Can be reloaded. -->
-    <!-- <moves_data>true</moves_data> -->
+    <!-- Whether moves wait for a sink that names partition_change to copy the data; unset: true, except in an upgraded cluster. Can be reloaded. -->
+    <!-- <moves_data></moves_data> -->
     <!-- Which nodes deliver: every node, or only the leader (every, leader). -->
     <!-- <scope>every</scope> -->
     <!-- Where a sink starts unless its name has a cursor: with new events, or at the oldest retained one (new, oldest). Can be reloaded. -->
@@ -160,9 +160,9 @@
     <!-- <dead_letter>true</dead_letter> -->
     <!-- Where the plugin runs: inside the node, or in a separate process whose crash does not affect the node (inline, process). Can be reloaded. -->
     <!-- <isolation>inline</isolation> -->
-    <!-- With isolation = process: the process is restarted when it uses more memory than this; 0: no limit (0B to 1TiB). Can be reloaded. -->
+    <!-- Memory above which an isolated sink's process is restarted; 0: no limit (0B to 1TiB). Can be reloaded. -->
     <!-- <isolation_memory>512MiB</isolation_memory> -->
-    <!-- With isolation = process: the process is restarted when it has more open files and sockets than this; 0: no limit (0 to 1000000). Can be reloaded. -->
+    <!-- Open files and sockets above which an isolated sink's process is restarted; 0: no limit (0 to 1000000). Can be reloaded. -->
     <!-- <isolation_files>1024</isolation_files> -->
   <!-- </sink> -->
 
