@@ -137,7 +137,7 @@ void HookSink::awaitStart() {
 void HookSink::pump() {
   deliverDue();
   measure();
-  if (rules_.movesData && parts_.onProgress) parts_.onProgress();
+  if (isDataHook() && parts_.onProgress) parts_.onProgress();
 }
 
 // Of a sink that is paused or failed too, since its events wait. In standby another node serves it.

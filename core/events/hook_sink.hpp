@@ -137,6 +137,7 @@ class HookSink final : public RunningSink {
   void batchAnswered(const std::vector<DeliveryId>& ids, const Batch& batch, SinkAnswer answer,
                      Duration took);
   // hook_sink_orders.cpp has the next four.
+  bool isDataHook() const;
   bool isTrackedOrder(const ClusterEvent& event) const;
   Duration timeoutFor(const ClusterEvent& event) const;
   void noteCall(const ClusterEvent& event, const SinkAnswer& answer);

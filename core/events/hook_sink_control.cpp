@@ -163,7 +163,7 @@ std::optional<SinkProgress> HookSink::progress() const {
                       .idle = idle,
                       .acknowledged = statistics_.delivered(),
                       .timeout = rules_.timeout,
-                      .copiesNothing = !mayBeCopying() || (rules_.movesData && state_->tracksCopies),
+                      .copiesNothing = !mayBeCopying() || (isDataHook() && state_->tracksCopies),
                       .unfiltered = rules_.delivery.types.empty() && !rules_.embedded,
                       .hasFailedCopies = !failures_.all().errors.empty()};
 }
@@ -189,7 +189,7 @@ SinkStatus HookSink::status() const {
     out.retriedType = notices_.front().event->type;
   else if (schedule_.headFailures() != 0)
     out.retriedType = schedule_.headType();
-  out.movesData = rules_.movesData;
+  out.movesData = isDataHook();
   statistics_.fill(out, parts_.loop.now());
   if (parts_.backlog) {
     out.backlogBytes = parts_.backlog->bytes();

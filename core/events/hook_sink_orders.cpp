@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "cluster/model/upgraded_cluster.hpp"
 #include "events/hook_sink.hpp"
 
 namespace clusterkit {
@@ -11,8 +12,12 @@ constexpr Duration kMaxOrderTimeout = std::chrono::hours(24 * 7);
 
 }  // namespace
 
+bool HookSink::isDataHook() const {
+  return rules_.movesData && !(rules_.isPresumedToMoveData && state_ != nullptr && wasUpgraded(*state_));
+}
+
 std::optional<HookRun> HookSink::hookRun() const {
-  if (!rules_.movesData) return std::nullopt;
+  if (!isDataHook()) return std::nullopt;
   return HookRun{.hook = rules_.name,
                  .run = runOfSinks(self_),
                  .handled = schedule_.delivered(),
@@ -23,9 +28,8 @@ std::optional<HookRun> HookSink::hookRun() const {
 
 bool HookSink::isTrackedOrder(const ClusterEvent& event) const {
   const auto* change = std::get_if<PartitionChange>(&event.body);
-  return rules_.movesData && state_->tracksCopies && change != nullptr &&
-         change->copyToNode == parts_.nodeId && !change->copyFromNodes.empty() &&
-         change->copyFromNodes.front() != parts_.nodeId;
+  return isDataHook() && state_->tracksCopies && change != nullptr && change->copyToNode == parts_.nodeId &&
+         !change->copyFromNodes.empty() && change->copyFromNodes.front() != parts_.nodeId;
 }
 
 Duration HookSink::timeoutFor(const ClusterEvent& event) const {
@@ -40,7 +44,7 @@ void HookSink::noteCall(const ClusterEvent& event, const SinkAnswer& answer) {
   if (change == nullptr) return;
   if (answer.status == Status::Ok && !answer.threw)
     failures_.onSuccess(*change, *state_);
-  else if (answer.threw || (rules_.movesData && change->copyToNode == parts_.nodeId))
+  else if (answer.threw || (isDataHook() && change->copyToNode == parts_.nodeId))
     failures_.onFailure(*change, answer.threw ? answer.text : lastError_);
 }
 

@@ -46,6 +46,8 @@ struct SinkRules {
   bool ignoresPartitionChanges = false;
 
   bool movesData = false;  // It is a data hook (cluster/model/data_hooks.hpp).
+  // The section does not say that it moves data, so it is no data hook in an upgraded cluster.
+  bool isPresumedToMoveData = false;
 
   bool copies() const { return delivery.types.contains(kCopyCall); }
 };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/model/copy_waits.hpp"
+#include "cluster/model/upgraded_cluster.hpp"
 
 namespace clusterkit {
 namespace {
@@ -53,7 +54,8 @@ HookRoster::Hooks HookRoster::aliveHooks(const ClusterState& state, const NodeRe
 }
 
 // A sink that the configuration no longer has is forgotten. A program that is down is not, because it may
-// have data, unless it is a tool or has signed off before the cluster came to rely on it.
+// have data, unless it is a tool or has signed off before the cluster came to rely on it. An upgraded
+// cluster takes every program for a tool until then.
 void HookRoster::addAbsentHooks(const ClusterState& state, const NodeRecord& node, bool awaitsPrograms,
                                 Hooks& wanted) {
   for (const HookRecord& hook : node.dataHooks) {
@@ -61,7 +63,8 @@ void HookRoster::addAbsentHooks(const ClusterState& state, const NodeRecord& nod
     const bool hasSignedOff = stoppedCleanly_.contains(hook.name);
     for (const std::uint64_t run : hook.runs)
       if (isProgram && awaitsPrograms && !seen_.contains(run)) wanted[hook.name].insert(run);
-    if (hook.counts && (hasSignedOff ? state.tracksCopies : isProgram)) wanted.try_emplace(hook.name);
+    const bool mayHaveData = state.tracksCopies || !(hasSignedOff || wasUpgraded(state));
+    if (hook.counts && (isProgram || hasSignedOff) && mayHaveData) wanted.try_emplace(hook.name);
   }
 }
 

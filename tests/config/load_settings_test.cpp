@@ -160,6 +160,13 @@ TEST_F(LoadSettings, NamedSectionsAreReachedByEnvironmentTheLongestNameFirst) {
   EXPECT_EQ(environmentName("sink", "audit-log", "timeout"), "CLUSTERKIT_SINK_AUDIT_LOG_TIMEOUT");
 }
 
+TEST_F(LoadSettings, ASinkIsPresumedToMoveDataUnlessItsSectionSaysSo) {
+  const Settings s = load({"sink.audit.events=partition_change", "sink.audit-log.events=partition_change",
+                           "sink.audit-log.moves_data=true"});
+  EXPECT_TRUE(s.sinks.at(0).rules.movesData && s.sinks.at(0).rules.isPresumedToMoveData);
+  EXPECT_TRUE(s.sinks.at(1).rules.movesData && !s.sinks.at(1).rules.isPresumedToMoveData);
+}
+
 TEST_F(LoadSettings, ASinkIsDeclaredByTheCommandLineOrByTheVariableOfItsPlugin) {
   const Settings s = load({"sink.new.plugin=script"}, {{"CLUSTERKIT_SINK_NEW_CONCURRENCY", "4"}});
   ASSERT_EQ(s.sinks.size(), 3u);

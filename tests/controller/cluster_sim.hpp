@@ -49,7 +49,7 @@ class ClusterSim {
     facts.partitionCount = options.partitions;
     facts.replicationFactor = options.replicationFactor;
     facts.maxVoters = options.maxVoters;
-    run_(CreateCluster{facts, ofLevel(spec(1)), options.level});
+    run_(CreateCluster{facts, ofLevel(spec(1)), options.level, {}, false, options.level >= kProtectionLevel});
     boots[member(1)] = options.leaderRestarts;
     consensus.leader = member(1);
     consensus.quorumOutside = options.quorumOutside;

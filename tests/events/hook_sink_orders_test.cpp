@@ -43,6 +43,26 @@ TEST_F(DataHookSink, LeavesTheRetryOfAFailedCopyToTheCluster) {
   EXPECT_THAT(errors(), IsEmpty());
 }
 
+using PresumedDataHookSink = HookSinkTest;
+
+TEST_F(PresumedDataHookSink, OnlyListensInAnUpgradedCluster) {
+  rules_.movesData = rules_.isPresumedToMoveData = true;
+  history_.state.tracksCopies = true;
+  initial_ = SinkCursor{};
+  start();
+  history_.add(PartitionChange{PartitionId(4), {"n2"}, "n1", ChangeReason::Rebalance, "n2", "n2", Epoch(1)});
+  tell();
+  port_->answer({Status::Retry, "the receiver is down", {}});
+  scheduler_.runFor(5s);
+  EXPECT_THAT(port_->seen, ElementsAre(1, 1));
+  EXPECT_FALSE(sink_->hookRun());
+  EXPECT_FALSE(sink_->status().movesData);
+
+  history_.state.checksHost = true;
+  tell();
+  EXPECT_TRUE(sink_->hookRun());
+}
+
 TEST_F(DataHookSink, RetriesAnOrderToAnotherNodeItself) {
   order(4, "n3");
   port_->answer({Status::Retry, "not now", {}});

@@ -134,6 +134,24 @@ TEST_F(HookRosterTest, RecordsASinkWithAcknowledgedHandoffsOnlyBesideAProgram) {
   EXPECT_EQ(recorded(), (Lines{"store 1", "sink 1"}));
 }
 
+class HookRosterAfterAnUpgrade : public HookRosterTest {
+ protected:
+  void SetUp() override {
+    isUpgraded_ = true;
+    bootstrap(3, owners({1, 2, 3}));
+  }
+};
+
+TEST_F(HookRosterAfterAnUpgrade, KeepsASilentProgramOnlyWhileCopiesAreTracked) {
+  agreeOn({program("tool", "t")});
+  agreeOn({});
+  EXPECT_EQ(recorded(), Lines{});
+  for (const int number : {2, 3}) startProgram(number);
+  agreeOn({program("store", "a")});
+  agreeOn({});
+  EXPECT_EQ(recorded(), Lines{"store 0"});
+}
+
 TEST_F(HookRosterTest, RemembersThatAProgramHasCallbacksWhileItIsDown) {
   const OrderResults results;
   HookRun store = program("store", "a");

@@ -41,8 +41,12 @@ class TrackedFixture : public StateFixture {
 
   // Bootstraps a cluster without data hooks, in which `first` own every partition.
   void bootstrap(int nodes, const Owners& first, std::uint32_t partitions = 1) {
-    must(CreateCluster{clusterFacts(partitions, static_cast<std::uint32_t>(first.size())), newestSpec(1),
-                       kNewestLevel, RebalancePolicy()});
+    must(CreateCluster{.facts = clusterFacts(partitions, static_cast<std::uint32_t>(first.size())),
+                       .firstNode = newestSpec(1),
+                       .level = isUpgraded_ ? kOldestLiveLevel : kNewestLevel,
+                       .policy = RebalancePolicy(),
+                       .checksHost = !isUpgraded_});
+    if (isUpgraded_) must(RaiseLevel{kNewestLevel});
     for (int number = 2; number <= nodes; ++number) {
       must(AddNode{newestSpec(number), {}});
       must(status(number, NodeStatus::Active));
@@ -163,6 +167,7 @@ class TrackedFixture : public StateFixture {
 
   Lines released_;  // These nodes have been told to drop a partition since the bootstrap.
   std::uint64_t lastRun_ = 100;
+  bool isUpgraded_ = false;  // If it is set, bootstrap() creates the cluster at an older level.
 };
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-"""upgrade_test.py NEW-BUILD OLD-BUILD: upgrades the daemons from 0.8 beside Go programs with a data hook, under load.
+"""upgrade_test.py NEW-BUILD OLD-BUILD: upgrades the daemons from 0.8 beside data hooks and a hook that only listens.
 
 OLD-BUILD is build/release in the source tree of 0.8, which also supplies the old Go client.
 """
@@ -12,8 +12,8 @@ from pathlib import Path
 
 import store_steps as steps
 from example_load import ExampleLoad
-from nodes import eventually
-from operated_cluster import BUILD, name
+from nodes import eventually, free_port
+from operated_cluster import BUILD, OperatedCluster, name
 from store_cluster import BUSY_MACHINE, FEW_PARTITIONS, StoreCluster
 from store_load import Load
 
@@ -54,6 +54,37 @@ class VersionedCluster(StoreCluster):
             self.await_copies()
         self.run_slowly("rebalance", "--wait")
         self.await_copies()
+
+
+class OldCluster(OperatedCluster):
+    def machine(self):
+        machine = super().machine()
+        machine.command = [OLD / "bin/clusterkitd"]
+        return machine
+
+    def restart_with_the_new_daemon(self):
+        for node in self.nodes:
+            node.stop()
+            node.command = [BUILD / "bin/clusterkitd"]
+            node.start()
+            eventually(lambda: self.ask(node, "GET", "/readyz")[0] == 200, what=f"{name(node)} is ready")
+
+    def primaries(self):
+        return {each["primary_node"] for each in self.get(self.nodes[0], "/partitions")["partitions"]}
+
+
+class ListeningSink(unittest.TestCase):
+    def test_a_webhook_whose_receiver_is_down_prevents_no_failover_after_the_finish(self):
+        sink = {"sink.chat.plugin": "webhook", "sink.chat.url": f"http://127.0.0.1:{free_port()}/",
+                "sink.chat.events": "partition_change"}
+        with OldCluster(FEW_PARTITIONS | sink | {"cluster.finish_upgrade_after": "1s"}) as cluster:
+            cluster.grow(3)
+            cluster.restart_with_the_new_daemon()
+            eventually(lambda: cluster.get(cluster.nodes[0], "/v1/upgrade")["level"] >= 8, what="the upgrade finishes")
+            cluster.restart_with_the_new_daemon()
+            lost = next(node for node in cluster.nodes if name(node) in cluster.primaries())
+            cluster.lose(lost)
+            eventually(lambda: name(lost) not in cluster.primaries(), what="its primaries fail over")
 
 
 class Upgrade(unittest.TestCase):

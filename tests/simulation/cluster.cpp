@@ -67,7 +67,9 @@ void Cluster::found() {
 }
 
 void Cluster::foundBy(MemberId first) {
-  if (!propose(CreateCluster{plan_.facts, nodeSpecIn(plan_, first, 1), plan_.level})) return;
+  CreateCluster creation{plan_.facts, nodeSpecIn(plan_, first, 1), plan_.level};
+  creation.checksHost = plan_.level >= kProtectionLevel;
+  if (!propose(std::move(creation))) return;
   for (std::size_t i = 1; i < plan_.nodes; ++i) join(add());
   if (verdict_.holds() && voters(*leader()).size() != plan_.nodes)
     verdict_.broken("ClusterIsFounded", "not all members became voters");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/model/state.hpp"
+#include "cluster/model/upgraded_cluster.hpp"
 
 namespace clusterkit {
 namespace {
@@ -39,6 +40,8 @@ bool lacksApplication(const ClusterState& state, const NodeRecord& node) {
   if (!recordsHooks(state) || !movesAtOnce(state) || followed(state).empty() ||
       node.application != ApplicationStatus::None)
     return false;
+  // Nodes of an upgraded cluster may always have served without registering the service.
+  if (wasUpgraded(state) && std::ranges::none_of(node.dataHooks, &HookRecord::hasCallbacks)) return false;
   for (const auto& entry : state.nodes)
     if (entry.value->application != ApplicationStatus::None && entry.value->status != NodeStatus::Left)
       return true;
@@ -46,7 +49,7 @@ bool lacksApplication(const ClusterState& state, const NodeRecord& node) {
 }
 
 bool keepsCopies(const ClusterState& state, const NodeRecord& node) {
-  return !state.tracksCopies && !node.dataHooks.empty();
+  return !state.tracksCopies && !node.dataHooks.empty() && !wasUpgraded(state);
 }
 
 Owners assignedOwners(const ClusterState& state, PartitionId partition) {

@@ -9,6 +9,7 @@
 #include <chrono>
 
 #include "cluster/model/state.hpp"
+#include "cluster/model/upgraded_cluster.hpp"
 
 namespace clusterkit {
 
@@ -21,9 +22,11 @@ constexpr Duration primaryLeaseFor(Duration probeTimeout) { return probeTimeout 
 inline constexpr Duration kDefaultPrimaryLease = primaryLeaseFor(std::chrono::milliseconds(500));
 
 // Returns whether primaries need a lease. The other handoff modes fence by epochs, and a single node has no
-// successor.
+// successor. Two nodes lose their quorum at every restart of the voter, so an upgraded pair needs a lease only
+// for its data hooks.
 inline bool fencesPrimaries(const ClusterState& state) {
-  return state.level >= kPrimaryLeaseLevel && movesAtOnce(state) && state.nodes.size() > 1;
+  const std::size_t leastNodes = wasUpgraded(state) && !state.tracksCopies ? 3 : 2;
+  return state.level >= kPrimaryLeaseLevel && movesAtOnce(state) && state.nodes.size() >= leastNodes;
 }
 
 // Returns whether a barrier that has led to this state renews the member's lease.

@@ -20,9 +20,9 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
     reloadable(withoutBlanks(option(
         "subjects", CK_TYPE_STRING, "",
         "Services and key prefixes whose events to deliver, such as service:web, key:config/; empty: all"))),
-    reloadable(option("moves_data", CK_TYPE_BOOL, "true",
-                      "Whether moves wait for a sink that names partition_change to copy the data; false: it "
-                      "only listens")),
+    reloadable(option("moves_data", CK_TYPE_BOOL, nullptr,
+                      "Whether moves wait for a sink that names partition_change to copy the data; unset: "
+                      "true, except in an upgraded cluster")),
     choiceOption("scope", "every|leader", "every", "Which nodes deliver: every node, or only the leader"),
     reloadable(choiceOption(
         "start", "new|oldest", "new",
@@ -139,9 +139,10 @@ SinkSettings readSink(const CheckedOptions& options, const ConfigSection& sectio
   rules.scope = options.text("scope") == "leader" ? SinkScope::Leader : SinkScope::Every;
   rules.start = options.text("start") == "oldest" ? SinkStart::Oldest : SinkStart::New;
   sink.isolation = options.text("isolation") == "process" ? SinkIsolation::Process : SinkIsolation::Inline;
-  rules.movesData = options.flag("moves_data") && rules.delivery.types.contains("partition_change") &&
+  rules.isPresumedToMoveData = !options.has("moves_data");
+  rules.ignoresPartitionChanges = !rules.isPresumedToMoveData && !options.flag("moves_data");
+  rules.movesData = !rules.ignoresPartitionChanges && rules.delivery.types.contains("partition_change") &&
                     rules.scope == SinkScope::Every && sink.plugin != "file";
-  rules.ignoresPartitionChanges = !options.flag("moves_data");
   sink.section = section;
   if (countCalls(rules) > 0) readCopyHook(options, sink);
   return sink;

@@ -10,6 +10,7 @@
 #include "cluster/apply/tracking/tracked_changes.hpp"
 #include "cluster/model/copy_waits.hpp"
 #include "cluster/model/restored_owners.hpp"
+#include "cluster/model/upgraded_cluster.hpp"
 
 namespace clusterkit {
 namespace {
@@ -37,6 +38,16 @@ struct HookCensus {
   std::map<std::string, std::size_t> ownersByHook;
   bool hasCallbacks = false;
 };
+
+// In an upgraded cluster, a hook that only listens must not take a node or a partition out of service. That
+// would happen to an owner without the hook, and to the only copy of a partition. With acknowledged
+// handoffs, its programs send their own reports.
+bool beginsTracking(const ClusterState& state, const HookCensus& census) {
+  if (census.hasCallbacks) return true;
+  if (census.ownersWithHook * 2 <= census.owners) return false;
+  return !wasUpgraded(state) ||
+         (census.ownersWithHook == census.owners && healthyCopies(state) > 1 && movesAtOnce(state));
+}
 
 // rule ToolsDoNotCount: beside a hook that has callbacks, or that most owners have, any other is taken for a
 // tool. A node that has no such hook may run the application under a new name.
@@ -133,7 +144,7 @@ void reviewOwners(ApplyStep& step, MemberId starter = {}, TrackedCopies::Start s
   const HookCensus census(state);
   const bool wasTracking = state.tracksCopies;
   if (wasTracking && census.ownersWithHook == 0) endTracking(step);
-  const bool begins = !wasTracking && (census.hasCallbacks || census.ownersWithHook * 2 > census.owners);
+  const bool begins = !wasTracking && beginsTracking(state, census);
   if (begins) {
     state.tracksCopies = true;
     state.trackedSince = step.index;
