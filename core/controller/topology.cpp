@@ -9,6 +9,7 @@ ClusterState topologyOf(const ClusterState& state) {
   out.facts = state.facts;
   out.level = state.level;
   out.tracksCopies = state.tracksCopies;
+  out.checksHost = state.checksHost;  // wasUpgraded() reads it.
   out.partitions = state.partitions;
   out.nodes = state.nodes;
   out.nodesByMember = state.nodesByMember;

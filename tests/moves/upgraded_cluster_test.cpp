@@ -1,5 +1,8 @@
 // An upgrade finishes unattended, and must not take a cluster with listening hooks out of service.
+#include "cluster/model/upgraded_cluster.hpp"
+
 #include "cluster/model/primary_lease.hpp"
+#include "controller/topology.hpp"
 #include "moves/tracked_fixture.hpp"
 
 namespace clusterkit {
@@ -16,6 +19,14 @@ class UpgradedCluster : public TrackedFixture {
     must(command);
   }
 };
+
+using NewCluster = TrackedFixture;
+
+TEST_F(NewCluster, IsNotTakenForAnUpgradedOneByTheController) {
+  bootstrap(2, owners({1, 2}));
+  EXPECT_FALSE(wasUpgraded(topologyOf(state())));
+  EXPECT_TRUE(fencesPrimaries(topologyOf(state())));
+}
 
 TEST_F(UpgradedCluster, TracksCopiesOnlyWhenAllOwnersHaveAHook) {
   bootstrap(3, owners({1, 2, 3}));
