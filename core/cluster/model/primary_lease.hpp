@@ -22,8 +22,8 @@ constexpr Duration primaryLeaseFor(Duration probeTimeout) { return probeTimeout 
 inline constexpr Duration kDefaultPrimaryLease = primaryLeaseFor(std::chrono::milliseconds(500));
 
 // Returns whether primaries need a lease. The other handoff modes fence by epochs, and a single node has no
-// successor. Two nodes lose their quorum at every restart of the voter, so an upgraded pair needs a lease only
-// for its data hooks.
+// successor. Two nodes lose their quorum at every restart of the voter, so an upgraded pair needs a lease
+// only for its data hooks.
 inline bool fencesPrimaries(const ClusterState& state) {
   const std::size_t leastNodes = wasUpgraded(state) && !state.tracksCopies ? 3 : 2;
   return state.level >= kPrimaryLeaseLevel && movesAtOnce(state) && state.nodes.size() >= leastNodes;
