@@ -10,7 +10,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 MANUAL = sorted((ROOT / "docs").rglob("*.md"))
 GENERATED = [ROOT / "docs/reference/configuration.md", ROOT / "docs/reference/logs.md"]
-MAX_WORDS = 33_000  # The limit excludes docs/reference, which readers search rather than read.
+MAX_WORDS = 63_000
+MAX_GUIDE_WORDS = 31_000  # This limit excludes docs/reference, which readers search rather than read.
 
 
 def markdown_files() -> list[Path]:
@@ -94,7 +95,7 @@ class Manual(unittest.TestCase):
 
     def test_only_the_upgrade_page_mentions_feature_levels_and_old_versions(self) -> None:
         for page in set(MANUAL) - {*GENERATED, ROOT / "docs/operate/upgrade.md"}:
-            self.assertEqual(re.findall(r"(?i)feature\s+level|\b0\.[123]\.0\b", prose_of(page)), [], page)
+            self.assertEqual(re.findall(r"(?i)feature\s+level|\b0\.[1-8]\.0\b", prose_of(page)), [], page)
 
     def test_the_guide_prints_the_go_example_and_needs_at_most_30_lines_for_clusterkit(self) -> None:
         page = (ROOT / "docs/develop/shard-service.md").read_text(encoding="utf-8")
@@ -107,8 +108,8 @@ class Manual(unittest.TestCase):
 
     def test_the_manual_stays_within_its_size_limit(self) -> None:
         guides = [page for page in MANUAL if not page.is_relative_to(ROOT / "docs/reference")]
-        words = sum(len(page.read_text(encoding="utf-8").split()) for page in guides)
-        self.assertLessEqual(words, MAX_WORDS)
+        for pages, limit in (guides, MAX_GUIDE_WORDS), (MANUAL, MAX_WORDS):
+            self.assertLess(sum(len(page.read_text(encoding="utf-8").split()) for page in pages), limit)
 
 
 if __name__ == "__main__":
