@@ -3,6 +3,7 @@
 
 #include "cluster/model/primary_lease.hpp"
 #include "controller/topology.hpp"
+#include "events/programs/program_table.hpp"
 #include "moves/tracked_fixture.hpp"
 
 namespace clusterkit {
@@ -58,6 +59,29 @@ TEST_F(UpgradedCluster, StaysOnlineWhenAToolExitsOnItsOnlyNode) {
   startProgram(1, "tool");
   killProgram(1, "tool");
   EXPECT_EQ(state().health.partitionsOffline, 0u);
+}
+
+TEST_F(UpgradedCluster, TracksNoCopiesWhileANodeThatOwnsNothingYetLacksTheHook) {
+  bootstrap(1, owners({1}));
+  setCopies(3);
+  startProgram(1);
+  must(AddNode{newestSpec(2), {}});
+  must(status(2, NodeStatus::Active));
+  EXPECT_FALSE(state().tracksCopies);
+  startProgram(2);
+  EXPECT_TRUE(state().tracksCopies);
+}
+
+TEST_F(UpgradedCluster, AwaitsAnUntrackedProgramThatHasCrashedForABoundedTime) {
+  bootstrap(2, owners({1}));
+  ProgramTable table;
+  MonotonicTime now = MonotonicTime() + 1h;
+  table.report({"store", "1"}, now);
+  table.expire(now += kProgramLease);
+  EXPECT_TRUE(table.progress(state(), member(1), now).at(0).awaited);
+  EXPECT_EQ(table.statuses(state(), member(1), now).at(0).state, ProgramState::Down);
+  table.expire(now += kProgramReturnTimeout);
+  EXPECT_FALSE(table.progress(state(), member(1), now).at(0).awaited);
 }
 
 TEST_F(UpgradedCluster, LeavesAcknowledgedHandoffsToTheReportsOfItsPrograms) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/model/copy_waits.hpp"
+#include "cluster/model/upgraded_cluster.hpp"
 #include "events/programs/hook_failures.hpp"
 
 namespace clusterkit {
@@ -14,6 +15,11 @@ const HookRecord* findHook(const ClusterState& state, MemberId self, const std::
   if (node == nullptr) return nullptr;
   const auto found = std::ranges::find(node->dataHooks, hookNameOfProgram(program), &HookRecord::name);
   return found != node->dataHooks.end() ? &*found : nullptr;
+}
+
+// Returns whether the state records a program that is down. Otherwise the table lists it for a limited time.
+bool recordsAbsentPrograms(const ClusterState& state) {
+  return state.tracksCopies || (recordsHooks(state) && !wasUpgraded(state));
 }
 
 FailedCalls failedCallsOf(const FailedPartitions& reported) {
@@ -168,7 +174,7 @@ std::vector<SinkProgress> ProgramTable::progress(const ClusterState& state, Memb
     if (program.runs.empty()) {
       all.push_back(inactiveSink(hookNameOfProgram(name), state));
       // Nothing may wait for a program that statuses() omits, such as one that was retired.
-      const bool isForgotten = record == nullptr && (recordsHooks(state) || state.tracksCopies);
+      const bool isForgotten = record == nullptr && recordsAbsentPrograms(state);
       all.back().awaited =
           !isForgotten && (state.tracksCopies ? !record->runs.empty() : program.isListed(now));
       continue;
@@ -202,7 +208,7 @@ std::vector<ProgramStatus> ProgramTable::statuses(const ClusterState& state, Mem
         all.push_back({*name, ProgramState::Down});
   for (auto& [name, program] : programs_) {
     const bool isAwaited =
-        recordsHooks(state) ? findHook(state, self, name) != nullptr : program.isListed(now);
+        recordsAbsentPrograms(state) ? findHook(state, self, name) != nullptr : program.isListed(now);
     if (program.runs.empty() && !isAwaited) continue;
     ProgramStatus& status = all.emplace_back(ProgramStatus{name, ProgramState::Down, program.runs.size()});
     status.failed = program.failed;

@@ -59,7 +59,7 @@ struct Log {
 };
 
 Log record(unsigned seed, int length) {
-  RandomCommands commands(seed);
+  RandomCommands commands(seed, seed % 4 == 0);
   Log log;
   StateBuilder builder{ClusterState()};
   std::uint64_t index = 0;

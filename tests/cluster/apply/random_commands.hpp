@@ -14,7 +14,9 @@ namespace clusterkit {
 
 class RandomCommands {
  public:
-  explicit RandomCommands(unsigned seed) : random_(seed), groups_(seed), consul_(seed), hooks_(seed) {}
+  // A new cluster begins at the newest level. Any other is created at level 0, and upgraded.
+  explicit RandomCommands(unsigned seed, bool isNewCluster = false)
+      : isNewCluster_(isNewCluster), random_(seed), groups_(seed), consul_(seed), hooks_(seed) {}
 
   // The next command for a cluster in this state.
   Command next(const ClusterState& state) {
@@ -154,7 +156,10 @@ class RandomCommands {
     facts.eventsRetain = 50;
     facts.idempotencyRetain = 5;
     facts.valueQuotaBytes = 1500;
-    return CreateCluster{facts, nodeSpec(1)};
+    if (!isNewCluster_) return CreateCluster{facts, nodeSpec(1)};
+    NodeSpec first = nodeSpec(1);
+    first.version = versionWithLevel("0.9.0", kNewestLevel);
+    return CreateCluster{facts, first, kNewestLevel, RebalancePolicy(), false, true};
   }
 
   NodeSpec spec() {
@@ -293,6 +298,7 @@ class RandomCommands {
     return at->value->spec.member;
   }
 
+  bool isNewCluster_;
   std::mt19937 random_;
   RandomGroupCommands groups_;
   RandomConsulCommands consul_;

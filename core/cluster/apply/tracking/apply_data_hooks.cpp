@@ -22,6 +22,7 @@ struct HookCensus {
     for (const auto& entry : state.nodes) {
       const NodeRecord& node = *entry.value;
       const bool mayOwn = node.spec.weight > 0 && node.status != NodeStatus::Left;
+      awaitsHook = awaitsHook || (mayOwn && node.dataHooks.empty());
       if (!(mayOwn && !node.dataHooks.empty()) && !state.partitions->ownsAny(node.spec.member)) continue;
       ++owners;
       if (!node.dataHooks.empty()) ++ownersWithHook;
@@ -37,16 +38,17 @@ struct HookCensus {
   std::size_t owners = 0, ownersWithHook = 0;
   std::map<std::string, std::size_t> ownersByHook;
   bool hasCallbacks = false;
+  bool awaitsHook = false;  // A node that may own partitions has no data hook, even if it owns none now.
 };
 
 // In an upgraded cluster, a hook that only listens must not take a node or a partition out of service. That
-// would happen to an owner without the hook, and to the only copy of a partition. With acknowledged
+// would happen to a node without the hook, and to the only copy of a partition. With acknowledged
 // handoffs, its programs send their own reports.
 bool beginsTracking(const ClusterState& state, const HookCensus& census) {
   if (census.hasCallbacks) return true;
   if (census.ownersWithHook * 2 <= census.owners) return false;
-  return !wasUpgraded(state) ||
-         (census.ownersWithHook == census.owners && healthyCopies(state) > 1 && movesAtOnce(state));
+  const bool allHaveHook = census.ownersWithHook == census.owners && !census.awaitsHook;
+  return !wasUpgraded(state) || (allHaveHook && healthyCopies(state) > 1 && movesAtOnce(state));
 }
 
 // rule ToolsDoNotCount: beside a hook that has callbacks, or that most owners have, any other is taken for a
