@@ -3,7 +3,8 @@
 // A data hook is a receiver of partition_change that moves the application's data: the hook of an embedded
 // node, a program that reports its progress, or a sink that names the event. The cluster tracks copies
 // (StateHeader::tracksCopies) from when most owners have a data hook, or one has callbacks, until none has.
-// tracked_copies.hpp has the rules that apply then, and core/moves/README.md has the whole protocol.
+// upgraded_cluster.hpp narrows that. tracked_copies.hpp has the rules that apply then, and
+// core/moves/README.md has the whole protocol.
 #pragma once
 
 #include <cstdint>
