@@ -39,6 +39,7 @@ configure_file(local/plugin_template.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/plugin_t
 target_sources(clusterkit_cli_parts PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/plugin_template.cpp)
 
 add_executable(clusterkit_cli main.cpp)
+clusterkit_precompile(clusterkit_cli)
 set_target_properties(clusterkit_cli PROPERTIES OUTPUT_NAME clusterkit)
 target_link_libraries(clusterkit_cli PRIVATE clusterkit_cli_parts clusterkit_warnings)
 clusterkit_install_program(clusterkit_cli bin)

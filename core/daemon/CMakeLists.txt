@@ -1,4 +1,5 @@
 add_executable(clusterkitd main.cpp)
+clusterkit_precompile(clusterkitd)
 target_link_libraries(clusterkitd PRIVATE clusterkit_daemon clusterkit_warnings)
 # Only the daemon replaces functions of the C library. Whoever embeds a node chooses its own, and sanitizers bring theirs.
 if(NOT CLUSTERKIT_SANITIZE)

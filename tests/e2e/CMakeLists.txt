@@ -1,4 +1,5 @@
 add_library(clusterkit_e2e_support STATIC support/event_fields.cpp support/test_cluster.cpp)
+clusterkit_precompile(clusterkit_e2e_support)
 target_include_directories(clusterkit_e2e_support PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_compile_definitions(clusterkit_e2e_support PUBLIC
   CLUSTERKIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}" CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}"

@@ -20,6 +20,7 @@ endif()
 add_executable(clusterkit_sim main.cpp)
 target_link_libraries(clusterkit_sim PRIVATE simulation_parts clusterkit_warnings)
 set_target_properties(clusterkit_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+clusterkit_precompile_own(simulation_parts ${CMAKE_CURRENT_SOURCE_DIR}/simulation.hpp clusterkit_sim)
 
 add_executable(clusterkit_sim_size EXCLUDE_FROM_ALL size.cpp)
 target_link_libraries(clusterkit_sim_size PRIVATE simulation_parts clusterkit_warnings)

@@ -1,4 +1,5 @@
 add_library(clusterkit_test_support STATIC dripping_server.cpp http.cpp process.cpp)
+clusterkit_precompile(clusterkit_test_support)
 target_include_directories(clusterkit_test_support PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(clusterkit_test_support PRIVATE clusterkit_warnings)
 
@@ -9,10 +10,12 @@ target_link_libraries(name_service PRIVATE clusterkit_warnings ${CMAKE_DL_LIBS})
 
 # Makes certificates.
 add_library(test_authority STATIC test_authority.cpp)
+clusterkit_precompile(test_authority)
 target_include_directories(test_authority PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(test_authority PRIVATE clusterkit_warnings OpenSSL::Crypto)
 
 add_library(etcd_servers STATIC etcd_servers.cpp)
+clusterkit_precompile(etcd_servers)
 target_compile_definitions(etcd_servers PUBLIC CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_libraries(etcd_servers PUBLIC clusterkit_test_support PRIVATE clusterkit_warnings)
 

@@ -1,5 +1,6 @@
 # The stores' files are found where the build puts plugins.
 add_library(store_under_test STATIC store_under_test.cpp)
+clusterkit_precompile(store_under_test)
 target_link_libraries(store_under_test PUBLIC contract_support PRIVATE clusterkit_warnings)
 target_compile_definitions(store_under_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 

@@ -1,5 +1,6 @@
 # The transports' files are found where the build puts plugins.
 add_library(transport_under_test STATIC network.cpp)
+clusterkit_precompile(transport_under_test)
 target_link_libraries(transport_under_test PUBLIC contract_support test_authority PRIVATE clusterkit_warnings)
 target_compile_definitions(transport_under_test PUBLIC CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 

@@ -1,5 +1,6 @@
 # A receiver of webhooks that can misbehave; the end-to-end stories use it too.
 add_library(webhook_receiver STATIC credentials.cpp receiver.cpp)
+clusterkit_precompile(webhook_receiver)
 target_include_directories(webhook_receiver PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(webhook_receiver PUBLIC OpenSSL::SSL hooks_webhook_parts PRIVATE clusterkit_warnings)
 
