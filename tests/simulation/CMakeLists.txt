@@ -3,9 +3,9 @@ clusterkit_test_library(linearizability SOURCES invariants/linearizability.cpp)
 
 clusterkit_glob(parts applications engine gray groups growth migration moves swap world workloads invariants)
 list(FILTER parts EXCLUDE REGEX "/linearizability(_test)?.cpp$")
-clusterkit_test_library(simulation_parts
+clusterkit_test_library(simulation_parts SOURCES cluster.cpp plan.cpp simulation.cpp ${parts}
   LINK linearizability simulated_loop simulated_stores clusterkit_client clusterkit_controller clusterkit_facade clusterkit_swap clusterkit_application clusterkit_moves raft_core etcd_log)
-clusterkit_sources(simulation_parts cluster.cpp plan.cpp simulation.cpp ${parts})
+set_target_properties(simulation_parts PROPERTIES UNITY_BUILD_BATCH_SIZE 42)  # Its directories instantiate the same templates.
 target_compile_definitions(simulation_parts PRIVATE
   CLUSTERKIT_CONSENSUS_PLUGIN="${CLUSTERKIT_PLUGIN_DIR}/consensus-raft.so")
 add_dependencies(simulation_parts consensus-raft)

@@ -6,7 +6,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t kMinStayingMachines = 3, kMaxMachines = 6;
-constexpr Duration kGoalInterval = 100ms, kOperatorTimeout = 1s;
+constexpr Duration kGoalInterval = 100ms, kMoveOperatorTimeout = 1s;
 
 }  // namespace
 
@@ -20,7 +20,7 @@ void MoveOperator::pursue(Duration delay, Goal goal) {
 }
 
 void MoveOperator::propose(SimNode& leader, CommandBody command) {
-  leader.coordinator().propose(std::move(command), {}, world_.now() + kOperatorTimeout,
+  leader.coordinator().propose(std::move(command), {}, world_.now() + kMoveOperatorTimeout,
                                [](const WriteResult&) {});
 }
 
@@ -85,7 +85,7 @@ void MoveOperator::drainAndUndrain(MemberId member) {
   world_.say(member, "operator_drain_and_undrain");
   leavers_.insert(member);
   propose(*world_.cluster.leader(), DrainNode{member});
-  pursue(kOperatorTimeout + world_.upTo(3s), [this, member](SimNode& leader, const ClusterState& state) {
+  pursue(kMoveOperatorTimeout + world_.upTo(3s), [this, member](SimNode& leader, const ClusterState& state) {
     const NodeRecord* node = state.findNode(member);
     const bool isUndone = node == nullptr || (!node->drainRequested && node->status != NodeStatus::Left);
     isUndone ? void(leavers_.erase(member)) : propose(leader, UndrainNode{member});
@@ -97,7 +97,7 @@ void MoveOperator::drainAndUndrain(MemberId member) {
 void MoveOperator::cancelRebalance() {
   const auto resume = [this, isAsked = std::make_shared<bool>()](SimNode& leader, const ClusterState&) {
     if (*isAsked) return true;
-    leader.gate().ask(RebalanceDuty(), world_.now() + kOperatorTimeout,
+    leader.gate().ask(RebalanceDuty(), world_.now() + kMoveOperatorTimeout,
                       [isAsked](const Result<DutyResult>& result) {
                         *isAsked = *isAsked || result.ok() || result.failure().status == Status::Conflict;
                       });
@@ -107,7 +107,7 @@ void MoveOperator::cancelRebalance() {
     if (!state.rebalance) return true;
     world_.say(leader.member(), "operator_cancel");
     propose(leader, ControlRebalance{state.rebalance->plan, ControlRebalance::Action::Cancel});
-    pursue(kOperatorTimeout + world_.upTo(3s), resume);
+    pursue(kMoveOperatorTimeout + world_.upTo(3s), resume);
     return true;
   });
 }
@@ -131,7 +131,7 @@ void MoveOperator::remove(MemberId member, Duration delay) {
   pursue(delay, [this, member](SimNode& leader, const ClusterState& state) {
     if (state.findNode(member) == nullptr) return true;
     leader.gate().ask(RemoveDuty{nodeSpecOf(member, 0).id, RemoveNode::Consent::KeepLastCopies, {}, {}},
-                      world_.now() + kOperatorTimeout, [](const Result<DutyResult>&) {});
+                      world_.now() + kMoveOperatorTimeout, [](const Result<DutyResult>&) {});
     return false;
   });
 }
