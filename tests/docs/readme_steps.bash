@@ -13,8 +13,10 @@ until grep -q 'store_changed.*rocksdb' node.log; do sleep 0.2; done
 # The program at the top runs with the guide's store.py.
 "$root/tests/docs/code_blocks" "$root/docs/develop/shard-service.md" guide
 cp guide/store.py .
-python3 main.py 127.0.0.1:7000 &
-curl -fsS --retry 5 --retry-all-errors -X PUT -d Ann 127.0.0.1:7000/kv/user:123
-[ "$(curl -fsS --retry 5 --retry-all-errors 127.0.0.1:7000/kv/user:123)" = Ann ]
+printf '[service.kv]\naddress = :7001\n' >>node.ini
+clusterkit reload
+python3 main.py 127.0.0.1:7001 &
+curl -fsS --retry 5 --retry-all-errors -X PUT -d Ann 127.0.0.1:7001/kv/user:123
+[ "$(curl -fsS --retry 5 --retry-all-errors 127.0.0.1:7001/kv/user:123)" = Ann ]
 kill $! %?node.ini
 wait
