@@ -188,9 +188,9 @@ class ReleasedData(unittest.TestCase):
                 self.assertEqual(restored["values"], values)
 
     def test_arm64_opens_the_kept_directories_of_single_nodes(self):
-        # The other archives need an optional plugin, or are opened above.
-        others = {"with-rocksdb.tar.gz", "with-etcd.tar.gz", "data-folder.tar.gz"}
-        archives = [path for path in sorted(FORMATS.glob("*/*.tar.gz")) if path.name not in others]
+        # The other archives need an optional plugin, hold several nodes, or are opened above.
+        others = ("with-rocksdb.", "with-etcd.", "cluster-", "data-folder.")
+        archives = [path for path in sorted(FORMATS.glob("*/*.tar.gz")) if not path.name.startswith(others)]
         self.assertTrue(archives)
         for archive in archives:
             with self.subTest(str(archive.relative_to(FORMATS))):

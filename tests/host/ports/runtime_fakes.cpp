@@ -40,8 +40,8 @@ ck_config configOf(void* script, const char* instance) {
 
 static const void* tablesOfFakeStore(void* instance, const char* id) noexcept {
   static constexpr ck_store_upgrade_1 upgrade{
-      sizeof(ck_store_upgrade_1), 0, [](void* self, std::uint64_t level) noexcept {
-        static_cast<sdk::Instance<FakeStore>*>(self)->object.script.levels.push_back(level);
+      sizeof(ck_store_upgrade_1), 0, [](void* store, std::uint64_t level) noexcept {
+        static_cast<sdk::Instance<FakeStore>*>(store)->object.script.levels.push_back(level);
       }};
   return std::string_view(id) == CK_STORE_UPGRADE ? &upgrade
                                                   : sdk::StoreTraits<FakeStore>::iface(instance, id);
