@@ -6,7 +6,7 @@ list(FILTER parts EXCLUDE REGEX "/linearizability(_test)?.cpp$")
 clusterkit_test_library(simulation_parts SOURCES cluster.cpp plan.cpp simulation.cpp ${parts}
   LINK linearizability simulated_loop simulated_stores clusterkit_client clusterkit_controller clusterkit_facade clusterkit_swap clusterkit_application clusterkit_moves raft_core etcd_log)
 set_target_properties(simulation_parts PROPERTIES UNITY_BUILD_BATCH_SIZE 42)  # Its directories instantiate the same templates.
-target_compile_definitions(simulation_parts PRIVATE
+target_compile_definitions(simulation_parts PUBLIC
   CLUSTERKIT_CONSENSUS_PLUGIN="${CLUSTERKIT_PLUGIN_DIR}/consensus-raft.so")
 add_dependencies(simulation_parts consensus-raft)
 

@@ -170,22 +170,24 @@ void WorkerProcess::ask() {
 }
 
 void WorkerProcess::hear(const WorkerState::Request& request, const WorkerRoute::Reply& reply) {
-  using Kind = WorkerRoute::Reply::Kind;
+  using ReplyKind = WorkerRoute::Reply::Kind;
   if (ended_ || (suffers(LastingFault::DeafWorker) && !reply.response.grants.empty())) return;
   if (now() < pausedUntil_)
     return parts_.cluster.scheduler().at(pausedUntil_, [this, request, reply] { hear(request, reply); });
   parts_.cluster.trace().note(
       Step::WorkerHeard, number_, request.number,
-      reply.kind == Kind::Grants ? reply.response.version : static_cast<std::uint64_t>(reply.kind));
+      reply.kind == ReplyKind::Grants ? reply.response.version : static_cast<std::uint64_t>(reply.kind));
   work();
-  if (reply.kind == Kind::Grants) state_.heard(request, reply.response, now());
-  if (reply.kind == Kind::Grants) joined_ = true;
-  if (reply.kind == Kind::Ended) state_.ended(request);
+  if (reply.kind == ReplyKind::Grants) state_.heard(request, reply.response, now());
+  if (reply.kind == ReplyKind::Grants) joined_ = true;
+  if (reply.kind == ReplyKind::Ended) state_.ended(request);
   parts_.holders.leased(number_, state_.leaseEnd());
   if (request.number == awaited_) {
     awaited_ = 0;
-    if (reply.kind == Kind::Unavailable || dice_.oneIn(10)) chooseNode();
-    const Duration pause = reply.kind == Kind::Grants ? 5ms : reply.kind == Kind::Refused ? 400ms : 100ms;
+    if (reply.kind == ReplyKind::Unavailable || dice_.oneIn(10)) chooseNode();
+    const Duration pause = reply.kind == ReplyKind::Grants    ? 5ms
+                           : reply.kind == ReplyKind::Refused ? 400ms
+                                                              : 100ms;
     asksAt_ = now() + dice_.between(pause / 5, pause);
   }
   turn();
