@@ -10,10 +10,16 @@
 namespace clusterkit {
 
 std::string decodeText(std::string_view bytes, std::string encoding) {
-  if (hasUtf16Mark(bytes)) encoding = "utf-16";
+  std::string source = encoding;
+  if (hasUtf16Mark(bytes)) {
+    // Unless the name has the byte order, GNU libiconv takes every U+FEFF in the text for a mark.
+    source = bytes.front() == '\xFF' ? "utf-16le" : "utf-16be";
+    encoding = "utf-16";
+    bytes.remove_prefix(2);
+  }
   if (encoding == "utf-8") return withoutUtf8Mark(bytes);
   std::string text(4 * bytes.size(), '\0');  // A character has at most four bytes in UTF-8.
-  const iconv_t opened = ::iconv_open("UTF-8", encoding.c_str());
+  const iconv_t opened = ::iconv_open("UTF-8", source.c_str());
   // On failure, iconv_open returns (iconv_t)-1.
   if (reinterpret_cast<std::intptr_t>(opened) == -1)
     throw EncodingError("is in the encoding " + inQuotes(encoding) + ", which this system cannot read", 1);
